@@ -111,7 +111,11 @@ describe.concurrent('a client', () => {
         { 'step-down': 'not-exercised' },
       ],
       ['creates a child token', { retries: 2, steps: ['child', 'read'] }, { 'new-token': 'pass' }],
-      ['uses a batch token', { tokenType: 'batch', steps: ['child', 'read'] }, { 'new-token': 'not-exercised' }],
+      [
+        'creates a batch token with VAULT_TOKEN',
+        { tokenType: 'batch', steps: ['child', 'read'] },
+        { 'new-token': 'fail' },
+      ],
     ]),
   )('that %s', async (_, behavior, expected) => {
     const { results } = await grade(['--only', Object.keys(expected).join()], client(behavior))

@@ -1,7 +1,7 @@
 /** Finds the files that Vault Agent or Proxy overwrites or deletes, according to its configuration. */
 
 import { parseHcl, parseHclJson, type HclItem } from '@fourtwelve/vault-sdk/formats'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { listNames, resolvePath } from './file-snapshot.ts'
 import { readText } from './terraform-backend.ts'
 import { listFlagValues } from './terraform-calls.ts'
@@ -9,6 +9,7 @@ import { findKind, type ProgramCall } from './user-commands.ts'
 
 /** These subcommands of `vault` and `bao` read the same kind of configuration. */
 export const AGENT_SUBCOMMANDS: readonly string[] = ['agent', 'proxy']
+const CONFIGURATION = /\.(?:hcl|json)$/
 const CACHE_FILE = 'vault-agent-cache.db'
 
 /** Each pattern matches the names that lead to a setting, and its function lists the files for the setting's value. */
@@ -31,9 +32,17 @@ export function listAgentFiles({ words, directory }: Pick<ProgramCall, 'words' |
     .map((path) => resolvePath(directory, path))
 }
 
+/** Lists the files of each configuration of Agent among `paths`, in case a script starts Agent with it later. */
+export const guessAgentFiles = (paths: readonly string[], cwd: string): readonly string[] =>
+  paths
+    .filter((path) => CONFIGURATION.test(path) && readText(path).includes('auto_auth'))
+    .flatMap((path) =>
+      [cwd, dirname(path)].flatMap((directory) => listAgentFiles({ words: ['agent', '-config', path], directory })),
+    )
+
 const listConfigurations = (path: string): readonly string[] =>
   findKind(path) === 'directory'
-    ? listNames(path).flatMap((name) => (/\.(?:hcl|json)$/.test(name) ? [join(path, name)] : []))
+    ? listNames(path).flatMap((name) => (CONFIGURATION.test(name) ? [join(path, name)] : []))
     : [path]
 
 /** An invalid file names no files, because Agent does not start with it. */

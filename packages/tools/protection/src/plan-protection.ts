@@ -1,8 +1,8 @@
 /** Decides, before anything runs, which of the user's files a command could damage. */
 
 import { basename } from 'node:path'
-import { listAgentFiles } from './agent-files.ts'
-import { resolveLinks } from './file-snapshot.ts'
+import { guessAgentFiles, listAgentFiles } from './agent-files.ts'
+import { resolveLinks, takeSnapshot, type FileSnapshot } from './file-snapshot.ts'
 import { startStateSearch, STATE_FILE, type StateSearch } from './state-files.ts'
 import { readBackend, readBackendConfig } from './terraform-backend.ts'
 import {
@@ -35,6 +35,8 @@ export interface ProtectionPlan {
   readonly parsedCalls: Readonly<Record<keyof UserCommands, readonly TerraformCall[]>>
   /** The files of the calls of Vault Agent or Proxy that are known from the text of the commands. */
   readonly agentFiles: readonly string[]
+  /** The files of an Agent that a script may start, as they are before the setup can overwrite them. */
+  readonly possibleAgentFiles: FileSnapshot
   readonly search: StateSearch
   readonly allowsRemoteState: boolean
 }
@@ -75,6 +77,7 @@ export function createPlan(
   return {
     parsedCalls: { setup: setupCalls.flatMap(listKnownCalls), main: mainCalls.flatMap(listKnownCalls) },
     agentFiles: otherCalls.flatMap((call) => [call, ...listCallsInScript(call)]).flatMap(listAgentFiles),
+    possibleAgentFiles: takeSnapshot(guessAgentFiles(named, cwd).filter((path) => findKind(path) === 'file')),
     search,
     allowsRemoteState,
   }

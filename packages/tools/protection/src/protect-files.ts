@@ -190,11 +190,14 @@ class Protection {
 
   /** Copies the files that are older than this run. Throws UserError if that fails. */
   #protectAgentFiles(paths: readonly string[]): void {
-    const { original } = this.#files
+    const [{ original }, earlier] = [this.#files, this.#plan.possibleAgentFiles]
     const isOld = (path: string): boolean =>
-      original.has(path) || (findKind(path) === 'file' && !this.#copier.isNew(path))
+      original.has(path) || earlier.has(path) || (findKind(path) === 'file' && !this.#copier.isNew(path))
     const old = [...new Set(paths)].filter(isOld)
-    this.#files.track(old.filter((path) => !original.has(path)))
+    this.#files.track(
+      old.filter((path) => !original.has(path)),
+      earlier,
+    )
     for (const path of old) this.#agentFiles.add(path)
     this.#evidence.reportAgentFiles(old)
   }

@@ -36,8 +36,11 @@ export class TrackedFiles {
     this.#sources = sources
   }
 
-  /** Reads and saves paths that were not tracked before. If saving throws, they stay untracked. */
-  track(paths: readonly string[]): void {
+  /**
+   * Reads and saves paths that were not tracked before. If saving throws, they stay untracked. `earlier` has the user's
+   * content of those that our commands may have overwritten already.
+   */
+  track(paths: readonly string[], earlier?: FileSnapshot): void {
     // Another run can start or end while the snapshot is taken, so the runs are listed both before and after it.
     const earlierRuns = this.#sources.listOtherRuns()
     const snapshot = takeSnapshot(paths, this.current)
@@ -45,7 +48,8 @@ export class TrackedFiles {
     const originals = new Map<string, SavedEntry>()
     try {
       for (const path of paths) {
-        for (const files of [this.current, this.users]) setEntry(files, path, snapshot.get(path))
+        setEntry(this.current, path, snapshot.get(path))
+        setEntry(this.users, path, earlier?.get(path) ?? snapshot.get(path))
         this.#learnFromOtherRun(path, runs)
         for (const files of [this.original, originals]) setEntry(files, path, this.users.get(path))
       }

@@ -42,6 +42,23 @@ describe.skipIf(lacksOnWindows('shell syntax'))('after Agent', () => {
     expect([...MINE, 'new.env'].map(read)).toEqual([...MINE.map(() => 'mine'), 'test'])
     expect(said[0]).toContain('restored your')
   })
+
+  test.each([
+    ['vault agent -config a.hcl', 'mine'],
+    ['true', 'new'],
+  ])('a secret ID that the setup has replaced is restored only if Agent runs: %s', async (script, expected) => {
+    const { installTofu, protect, shell, read, write } = createProject({
+      ...FILES,
+      Makefile: 'a:\n\tvault agent -config a.hcl',
+    })
+    installTofu(AGENT, 'vault')
+    const protection = protect('make')
+    write('secret-id', 'new')
+    protection.endSetup()
+    await shell(protection, script)
+    protection.end()
+    expect(read('secret-id')).toBe(expected)
+  })
 })
 
 describe.skipIf(lacksOnWindows('symbolic links'))('the home directory', () => {

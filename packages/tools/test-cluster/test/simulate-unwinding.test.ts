@@ -150,9 +150,10 @@ test('a shared request loop works although other code has a tick pending', async
   const work = async () => {
     for await (const [url, done] of on(jobs, 'job')) request(url, (reply) => reply.resume().on('end', done)).end()
   }
-  let worker: Promise<void> | undefined
-  const get = (url: string) =>
-    new Promise((done) => ((worker ??= work()), jobs.emit('job', `${url}/v1/sys/leader`, done)))
+  const get = (url: string) => {
+    if (jobs.listenerCount('job') === 0) void work()
+    return new Promise((done) => jobs.emit('job', `${url}/v1/sys/leader`, done))
+  }
   await exceed({ time: '1s' }, ({ url }) => get(url).then(() => sleep(2_000)))
   process.nextTick(ignore)
   expect(await simulate({}, ({ url, requests }) => get(url).then(requests))).toMatchObject([{ status: 200 }])

@@ -69,7 +69,7 @@ const SECRETS: readonly RegExp[] = [
  * secret itself.
  */
 const IS_VARIABLE = /^\$\{?[A-Z_][A-Z\d_]*\}?$/
-const IS_SCRIPT_FLAG = /^-[a-z]*[ce]$/
+const IS_SCRIPT_FLAG = /^(?:-[a-z]*[ce]|--setup|--until|--always)$/
 /**
  * The minimum length of a known secret that texts are searched for. A shorter one may be an ordinary word or number.
  */
@@ -104,7 +104,7 @@ export function createMask(command: readonly string[], given: unknown): Mask {
   const maskWord = (word: string, before: string): string => {
     if (known.has(word) || (IS_FLAG.test(before) && !word.startsWith('--'))) return hide(word)
     // In an argument such as `password=a b`, everything after `=` is the secret, including spaces. That does not apply
-    // to a script after `-c` or `-e`.
+    // to a script, as after `-c` or `--setup`.
     const assigned = IS_SCRIPT_FLAG.test(before) ? null : ASSIGNMENT.exec(word)
     const login = before === '-u' || before === '--user' ? /^([^:]*:)(.+)$/s.exec(word) : null
     const [, name, value] = assigned ?? login ?? []
