@@ -108,8 +108,8 @@ it(
         }
         // Without a threshold, `run` allows no failed or stale job.
         expect(await failsRun([])).toBe(false)
-        for (const [metric, [condition]] of drawn)
-          expect(await failsRun([[metric, [condition]]]), metric).toBe(missed.includes(`${metric} ${condition}`))
+        for (const limit of drawn)
+          expect(await failsRun([limit]), String(limit)).toBe(missed.includes(limit.flat().join(' ')))
         if (drawn.length > 1) expect(await failsRun(drawn)).toBe(missed.length > 0)
         for (const threshold of [...missed, ...unchecked]) expect(text).toContain(threshold)
         seen.add(missed.length > 0 ? 'missed' : 'met')
