@@ -77,7 +77,8 @@ export {
   type RangeCheck,
   type RangeFailure,
 } from './run/range-check.ts'
-export { listUnmetConditions, type Repeat, type UnmetCondition } from './run/unmet-conditions.ts'
+export type { Repeat, UnmetCondition } from './run/repeat.ts'
+export { listUnmetConditions } from './run/unmet-conditions.ts'
 export {
   findUnmetByAny,
   findUnmetByBoth,

@@ -1,4 +1,4 @@
-/** Repeats a simulated run that has not met all lags, faults and routes of its file, so that luck decides no verdict. */
+/** Repeats a simulated run with the lags, faults and routes that it has not met, so that luck decides no verdict. */
 
 import {
   assessRange,
@@ -20,7 +20,7 @@ import { findMissedLimitHarm, findRepeatHarm, listChanceLimits, listHarm, listMi
 import { findTimeForDoubts, hasLuckyRouting, mayEndEarly, runLonger } from './longer-run.ts'
 import { listSimulatedHarm } from './repeat-findings.ts'
 import type { LinkRepeat, MeasuredRun, Repeats, ReportedCondition } from './run-report.ts'
-import { hasUnluckyJobs } from './unlucky/plans.ts'
+import { hasUnluckyJobs } from './unlucky/routes.ts'
 import { tryUnluckyJobs } from './unlucky/try-plans.ts'
 import { addSettings, createVariant, simulateVariant, type RepeatedFile, type RunVariant } from './variants.ts'
 

@@ -17,8 +17,8 @@ import {
 import { count, joinWords } from '@fourtwelve/text'
 import { listChanceLimits, listHarm, listMissed } from './harm.ts'
 import type { MeasuredRun } from './run-report.ts'
-import { UNLUCKY_JOBS } from './unlucky/findings.ts'
-import { hasUnluckyJobs } from './unlucky/plans.ts'
+import { UNLUCKY_JOBS } from './unlucky-findings.ts'
+import { hasUnluckyJobs } from './unlucky/routes.ts'
 import { nameUnmet } from './unmet-text.ts'
 
 const DELAYED_JOBS = 'This machine delayed some jobs, which raises their times and can hide a 412.'

@@ -13,7 +13,7 @@ import {
 } from '@fourtwelve/scenario'
 import { findMissedLimitHarm, findRepeatHarm } from './harm.ts'
 import type { LongerRun, MeasuredRun } from './run-report.ts'
-import { routeClient } from './unlucky/plans.ts'
+import { routeClient } from './unlucky/routes.ts'
 import type { Doubt } from './unlucky/try-plans.ts'
 import { addSettings, limitEvents, simulateVariant, type RepeatedFile } from './variants.ts'
 

@@ -16,7 +16,7 @@ import { count, joinWords } from '@fourtwelve/text'
 import { describeCause, findCause } from './causes.ts'
 import { ALLOW_JOBS, describeMissed, listChanceLimits, listDecisiveJobs, listHarm } from './harm.ts'
 import type { LongerRun, MeasuredRun, ReportedCondition } from './run-report.ts'
-import { listUnluckyFindings, UNLUCKY_JOBS } from './unlucky/findings.ts'
+import { listUnluckyFindings, UNLUCKY_JOBS } from './unlucky-findings.ts'
 import { nameUnmet } from './unmet-text.ts'
 
 /** Returns a text such as `400ms`, or `400ms on n0->n1 and 50ms on n0->n2`. */

@@ -26,6 +26,21 @@ export const listInterruptions = (
 ): readonly ScheduleTest[] => listConflicts(scenario, reader).flatMap((conflict) => listTests(conflict, reader, search))
 
 /**
+ * Lists the interruptions that real jobs can have at any lag, because the writer repeats its job independently of the
+ * reader, and the load balancer allows the route.
+ */
+export function listCoincidences(scenario: Scenario, reader: ClientLoad): readonly Schedule[] {
+  const isIndependent = ({ scenario: own, shared }: Conflict): boolean => {
+    const origin = findFirstWriter(shared.writer, own.clients)
+    return own === scenario && !runsOnce(origin) && origin !== findFirstWriter(reader, own.clients)
+  }
+  return listConflicts(scenario, reader)
+    .filter(isIndependent)
+    .flatMap((conflict) => listSchedules(conflict, reader))
+    .flatMap(({ schedule, isAllowed }) => (isAllowed ? schedule() : []))
+}
+
+/**
  * Returns whether a job in a secondary cluster needs the same version of replicated data twice. For example, it
  * encrypts and decrypts with a key that the primary rotates. No limit test covers the moment when the secondary's
  * active node has the rotation, but its standbys do not.
@@ -85,7 +100,8 @@ function mayCoincide({ scenario, shared: { writer, write, read } }: Conflict, re
   return placeWrite(scenario, { client: writer, at: write }, { client: reader, at: read }) === 'during'
 }
 
-function listTests({ scenario, shared }: Conflict, reader: ClientLoad, search: LimitSearch): readonly ScheduleTest[] {
+function listTests(conflict: Conflict, reader: ClientLoad, search: LimitSearch): readonly ScheduleTest[] {
+  const { scenario, shared } = conflict
   const { writer, write, read } = shared
   const first = findFirstWriter(reader, scenario.clients)
   const origin = findFirstWriter(writer, scenario.clients)
@@ -99,6 +115,24 @@ function listTests({ scenario, shared }: Conflict, reader: ClientLoad, search: L
     const reach = lag > gap + 2 * findJobTime(scenario) ? 0 : lag
     return reach >= gap || reach + (await measureDelay(scenario, reader, lag, search)) > gap
   }
+  return listSchedules(conflict, reader).map(({ schedule, isAllowed }) => ({
+    weakness: 'shared-data',
+    schedule,
+    countsOnlyFailures: true,
+    needsStandby: scenario.topology.length === 1,
+    isPossible,
+    isHypothetical: isHypothetical || !isAllowed,
+  }))
+}
+
+interface Interruption {
+  readonly schedule: () => Schedule
+  /** This flag is false if the client's routing does not allow the schedule's route. */
+  readonly isAllowed: boolean
+}
+
+function listSchedules({ scenario, shared }: Conflict, reader: ClientLoad): readonly Interruption[] {
+  const { read } = shared
   const linked = listLinkedClients(scenario, [reader])
   const timings = listNamedStandbys(scenario).length > 0 ? [false, true] : [false]
   const choices = linked.flatMap((client) => timings.map((awaitsStandby) => ({ client, awaitsStandby })))
@@ -113,16 +147,12 @@ function listTests({ scenario, shared }: Conflict, reader: ClientLoad, search: L
       (read > 0 ||
         reader.flow[0]?.token.kind === 'saved' ||
         CLIENT_PRESETS[client.mitigation].index.kind === 'remember')
-    return Array.from(new Set([...allowed, ...(mayBeForwarded ? routes : [])]), (route): ScheduleTest => {
+    return Array.from(new Set([...allowed, ...(mayBeForwarded ? routes : [])]), (route): Interruption => {
       const alone = routeFirstJob({ scenario, jobs: listJobs(scenario, linked) }, client, route)
       let schedule: Schedule | undefined
       return {
-        weakness: 'shared-data',
         schedule: () => (schedule ??= interrupt(alone, reader, shared, awaitsStandby)),
-        countsOnlyFailures: true,
-        needsStandby: scenario.topology.length === 1,
-        isPossible,
-        isHypothetical: isHypothetical || !allowed.includes(route),
+        isAllowed: allowed.includes(route),
       }
     })
   })

@@ -19,7 +19,7 @@ export interface FailureCause {
   readonly took: Micros
 }
 
-/** This many jobs of a client have failed for the same cause. `took` is the shortest time among them, and `status` is that of the latest. */
+/** Several jobs of a client have failed for this cause. `took` is their shortest time, and `status` the latest. */
 export interface CountedCause extends FailureCause {
   readonly client: string
   readonly jobs: number

@@ -4,9 +4,9 @@ import { formatDuration, micros } from '@fourtwelve/protocol'
 import { RECOVERY, type RequestsAtOutage } from '../evaluate/outage-requests.ts'
 import type { Scenario, TimedFault } from '../model/scenario.ts'
 import { describeFault } from './describe-fault.ts'
+import type { Repeat, UnmetCondition } from './repeat.ts'
 import type { Timeline } from './run-timeline.ts'
 import type { ScenarioRun } from './scenario.ts'
-import type { Repeat, UnmetCondition } from './unmet-conditions.ts'
 
 /** After its first repeat, an outage gets more only within this many events, which is enough if jobs are rare. */
 const FURTHER_EVENTS_MAX = 15_000

@@ -24,37 +24,10 @@ import {
   readChanging,
   type LagTrial,
 } from './lag-trials.ts'
+import type { Repeat, UnmetCondition } from './repeat.ts'
 import { countMoments, covers, findMoment, readTimeline, type Timeline } from './run-timeline.ts'
 import type { ScenarioRun } from './scenario.ts'
 import { listSingleOutages } from './single-outages.ts'
-
-export interface UnmetCondition {
-  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range' | 'trace' | 'fault' | 'outage'
-  /** The name is the same in every run of the file, for example `its spikes of 2s`. */
-  readonly name: string
-  /** This flag is true if the run had the condition, but only in part, or maybe not at a moment at which it harms. */
-  readonly occurred: boolean
-  /** A run of this duration meets the condition by itself. It is null if no duration alone does. */
-  readonly needed: Micros | null
-  /** The condition counts as tried after this many repeats. Any further repeats use other seeds. */
-  readonly repeatsMin: number
-  /** Further repeats end after this many events, if that is less than the usual limit. */
-  readonly furtherEventsMax?: number
-  /** A repeat counts only if the fault in this row of `faults` has taken effect. */
-  readonly row?: number
-  /** Returns the scenario of a repeat without the condition. */
-  readonly remove?: (repeated: Scenario) => Scenario
-  /** Returns a repeat, or null after the last one. `written` is the file as plain data. */
-  plan(nth: number, written: JsonObject): Repeat | null
-}
-
-export interface Repeat {
-  /** The trial has the repeat's seed, and the constants that replace the ranges under `lag`. */
-  readonly trial: LagTrial
-  readonly settings: readonly Setting[]
-  /** The condition cannot affect a job that starts after this time. */
-  readonly until: number
-}
 
 /** A run needs about this many spikes or faults to judge a threshold such as `rate<1%`. */
 const DECIDING_PERIODS = 5

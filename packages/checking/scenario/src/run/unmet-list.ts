@@ -4,9 +4,10 @@ import { formatDuration } from '@fourtwelve/protocol'
 import type { PlannedFault, Scenario } from '../model/scenario.ts'
 import { describeFault, listPlannedFaults } from './describe-fault.ts'
 import { endsTooEarly } from './faults.ts'
+import type { UnmetCondition } from './repeat.ts'
 import { readTimeline } from './run-timeline.ts'
 import type { ScenarioRun } from './scenario.ts'
-import { listUnmetConditions, nameRepeatedFault, type UnmetCondition } from './unmet-conditions.ts'
+import { listUnmetConditions, nameRepeatedFault } from './unmet-conditions.ts'
 
 /** A command adds the kind `lag` for a lag that it has not reached, and `setting` for a key that it has not applied. */
 export const UNMET_KINDS = [

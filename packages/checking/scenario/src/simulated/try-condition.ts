@@ -13,7 +13,7 @@ import type { Threshold } from '../model/metric-expression.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { listPlannedFaults } from '../run/describe-fault.ts'
 import { findMissedJobLimit } from '../run/range-check.ts'
-import type { Repeat, UnmetCondition } from '../run/unmet-conditions.ts'
+import type { Repeat, UnmetCondition } from '../run/repeat.ts'
 import { startRun, type StartedRun } from './start-run.ts'
 
 /** The `run` of a repeat is null if the repeat was cut short. */

@@ -18,7 +18,7 @@ import {
   type Threshold,
 } from '@fourtwelve/scenario'
 import { countLoadEvents, startRun, type Listeners } from '@fourtwelve/scenario/simulated'
-import { createRandomPlan, listForcedPlans, sharesData, type Plan } from './plans.ts'
+import { createRandomPlan, listCoincidentPlans, listForcedPlans, sharesData, type Plan } from './plans.ts'
 
 export interface UnluckyJobs {
   /** This flag is false if the budget has ended, or a feature was not simulated, before all routes were tried. */
@@ -74,10 +74,13 @@ export function tryUnluckyJobs(file: Scenario, first: Measurements, firstEvents:
     eventsLeft: FORCED_EVENTS_MAX.factor * firstEvents + FORCED_EVENTS_MAX.spare,
   }
   const { doubts } = search
-  const forced = tryPlans(listForcedPlans(file), search)
+  const isShared = sharesData(file)
+  const routed = tryPlans(listForcedPlans(file), search)
+  const forced =
+    routed.harm === null && routed.isComplete && isShared ? tryPlans(listCoincidentPlans(file), search) : routed
   if (forced.harm !== null) return { ...forced, doubts }
   const { factor, spare, spareIfShared } = RANDOM_EVENTS_MAX
-  search.eventsLeft = factor * firstEvents + (sharesData(file) ? spareIfShared : spare)
+  search.eventsLeft = factor * firstEvents + (isShared ? spareIfShared : spare)
   const jobsOfSeed = Math.min(...file.clients.map(({ name }) => Math.max(1, countJobs(first, name))))
   const seeds = Math.min(RANDOM_MAX.seeds, Math.ceil(RANDOM_MAX.jobs / jobsOfSeed))
   const firstSeed = file.seed % (Number.MAX_SAFE_INTEGER - RANDOM_MAX.seeds)
@@ -128,6 +131,8 @@ function tryPlan(plan: Plan, search: Search): Tried {
   const eventsMax = search.eventsLeft
   const { measurements, jobs, isComplete } = simulate(scenario, search, eventsMax)
   if (measurements.unsupported().length > 0) return { harm: null, isComplete: false }
+  const judged = plan.countsOnlyFailures === true ? jobs.filter(({ outcome }) => outcome === 'failed') : jobs
+  if (judged.length === 0) return { harm: null, isComplete }
   const doubted = listDoubted(search, measurements).filter((one) => search.doubts.every(({ limit }) => limit !== one))
   const suspects = listSuspects(scenario, measurements)
   if (plan.real !== undefined && doubted.length + suspects.length > 0) return tryPlans(plan.real, search)
@@ -136,8 +141,8 @@ function tryPlan(plan: Plan, search: Search): Tried {
   // The control gets more events, so that it reaches at least the jobs that the plan has ended.
   const control = simulate(plan.createControl(), search, 2 * eventsMax)
   const confirmed = suspects.flatMap((suspect) => confirm(suspect, scenario, control.measurements) ?? [])
-  const [suspect] = confirmed
-  const job = suspect && chooseJob(suspect, jobs)
+  const suspect = confirmed.find((one) => chooseJob(one, judged) !== undefined)
+  const job = suspect && chooseJob(suspect, judged)
   if (suspect === undefined || job === undefined) return { harm: null, isComplete }
   const cause = job.outcome === 'failed' ? measurements.causes.findMostCommon([job.client]) : null
   const records = recordJob(job, (observe) => simulate(scenario, search, eventsMax, observe))

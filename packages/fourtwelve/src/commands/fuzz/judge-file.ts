@@ -48,7 +48,7 @@ export function judgeFile(file: Omit<RunSource, 'options'>, flags: Flags, scenar
   }
 }
 
-/** The seeds draw only lags, so they can miss the file's own faults, spikes, traces and unlucky routes, as one run can. */
+/** The seeds draw only lags, so they can miss the file's own faults, spikes, traces and unlucky jobs. */
 function repeatFile(
   file: Omit<RunSource, 'options'>,
   { set, lag, mitigation }: Flags,

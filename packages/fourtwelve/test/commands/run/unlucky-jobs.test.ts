@@ -140,6 +140,30 @@ describe('an unlucky job', () => {
     expect(results.map(({ code }) => code)).toEqual([0, 3])
   })
 
+  test.each([
+    ['random', 3],
+    ['active-only', 0],
+  ])('with %s routing exits with %i if another client rotates its key', async (routing, code) => {
+    const requests = [{ put: 'sys/mounts/transit', body: { type: 'transit' } }, { put: 'transit/keys/k' }]
+    const encrypt = { post: 'transit/encrypt/k', body: { plaintext: 'aGk=' }, save: { c: 'data.ciphertext' } }
+    const clients = [
+      {
+        name: 'app',
+        routing,
+        arrival: { rate: '1/s' },
+        flow: [encrypt, { post: 'transit/decrypt/k', body: { ciphertext: '${c}' } }],
+      },
+      {
+        name: 'rotator',
+        routing: 'active-only',
+        arrival: { rate: '1/min', executor: 'poisson' },
+        flow: [{ post: 'transit/keys/k/rotate', pause: '500ms' }],
+      },
+    ]
+    const result = await runJson(write({ lag: '20ms', duration: '3s', given: { requests }, clients }))
+    expect([result.counters.wrong_jobs, result.code]).toEqual([0, code])
+  })
+
   test('can miss a limit on the maximum', async () => {
     const text = write(expecting({ job_time: ['max<500ms'] }), { mitigation: 'go', routing: 'sticky', sessions: 1 })
     expect(await readText(text)).toContain('a job of ci on n1 missed job_time max<500ms.')

@@ -5,10 +5,10 @@ import { clusterOf, formatDuration, linkId, micros, nodeId, type CallRecord } fr
 import { lagOfLink } from '@fourtwelve/runtime-contract'
 import { describeOutcome, findHighestTried, type Scenario } from '@fourtwelve/scenario'
 import { joinWords } from '@fourtwelve/text'
-import { describeCause } from '../causes.ts'
-import { ALLOW_JOBS } from '../harm.ts'
-import type { MeasuredRun } from '../run-report.ts'
-import type { UnluckyHarm } from './try-plans.ts'
+import { describeCause } from './causes.ts'
+import { ALLOW_JOBS } from './harm.ts'
+import type { MeasuredRun } from './run-report.ts'
+import type { UnluckyHarm } from './unlucky/try-plans.ts'
 
 export const UNLUCKY_JOBS = 'unlucky jobs'
 

@@ -1,0 +1,34 @@
+/** Defines a condition that a run has not met, and the repeats that try it. */
+
+import type { JsonObject, Micros } from '@fourtwelve/protocol'
+import type { Scenario } from '../model/scenario.ts'
+import type { Setting } from '../parse/set-value.ts'
+import type { LagTrial } from './lag-trials.ts'
+
+export interface UnmetCondition {
+  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range' | 'trace' | 'fault' | 'outage'
+  /** The name is the same in every run of the file, for example `its spikes of 2s`. */
+  readonly name: string
+  /** This flag is true if the run had the condition, but only in part, or maybe not at a moment at which it harms. */
+  readonly occurred: boolean
+  /** A run of this duration meets the condition by itself. It is null if no duration alone does. */
+  readonly needed: Micros | null
+  /** The condition counts as tried after this many repeats. Any further repeats use other seeds. */
+  readonly repeatsMin: number
+  /** Further repeats end after this many events, if that is less than the usual limit. */
+  readonly furtherEventsMax?: number
+  /** A repeat counts only if the fault in this row of `faults` has taken effect. */
+  readonly row?: number
+  /** Returns the scenario of a repeat without the condition. */
+  readonly remove?: (repeated: Scenario) => Scenario
+  /** Returns a repeat, or null after the last one. `written` is the file as plain data. */
+  plan(nth: number, written: JsonObject): Repeat | null
+}
+
+export interface Repeat {
+  /** The trial has the repeat's seed, and the constants that replace the ranges under `lag`. */
+  readonly trial: LagTrial
+  readonly settings: readonly Setting[]
+  /** The condition cannot affect a job that starts after this time. */
+  readonly until: number
+}

@@ -1,0 +1,77 @@
+/** Reduces each client to the few jobs that leave a standby the least time. */
+
+import { listQuickestJobs } from '@fourtwelve/comparison'
+import { micros, milliseconds, sumBy, type Micros } from '@fourtwelve/protocol'
+import { findHighestTried, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+
+const FORCED_JOBS = 2
+/** A closed loop with up to this many sessions gets a job in each, so that a further job can follow them. */
+const SESSIONS_MAX = 8
+/** The requests of a job take about this long at most, apart from their pauses and the lag. */
+const JOB_TIME: Micros = milliseconds(200)
+
+const listAheads = ({ arrival }: ClientLoad): readonly Micros[] => ('ahead' in arrival ? arrival.ahead : [])
+
+/** Takes the shortest entry of each list of pauses, and a single time by which a reader starts before its writer. */
+const fixPauses = ({ arrival, flow, ...client }: ClientLoad, ahead: number): ClientLoad => ({
+  ...client,
+  arrival: 'ahead' in arrival && arrival.ahead.length > 0 ? { ...arrival, ahead: [micros(ahead)] } : arrival,
+  flow: flow.map((request) => ({ ...request, longerPauses: undefined })),
+})
+
+/** `bound` has the shortest of each pause. If no job has them all, `real` has the quickest jobs that exist. */
+interface QuickJobs {
+  readonly bound: readonly ClientLoad[]
+  readonly real: readonly (readonly ClientLoad[])[]
+}
+
+/** Lists the quickest jobs of all clients, for the earliest and for the latest start of readers. */
+export function listQuickJobs(file: Scenario): readonly QuickJobs[] {
+  const hasAheads = file.clients.some((client) => new Set(listAheads(client)).size > 1)
+  return (hasAheads ? [Math.max, Math.min] : [Math.min]).map((choose) => {
+    const choices = file.clients.map((client) => {
+      const ahead = choose(...listAheads(client))
+      const [bound = client, ...real] = [client, ...listQuickestJobs(client, ahead)].map((job) =>
+        keepFirstAndLater(file, fixPauses(job, ahead)),
+      )
+      return { bound, real }
+    })
+    const real = Array.from({ length: countLongest(choices.map((one) => one.real)) }, (_, nth) =>
+      choices.map((one) => one.real[nth] ?? one.real[0] ?? one.bound),
+    )
+    const [only = []] = real
+    return real.length === 1 ? { bound: only, real: [] } : { bound: choices.map((one) => one.bound), real }
+  })
+}
+
+export const countLongest = (lists: readonly (readonly unknown[])[]): number =>
+  Math.max(...lists.map(({ length }) => length))
+
+export const limitJobs = (client: ClientLoad, jobsMax: number): ClientLoad => ({
+  ...client,
+  flowsMax: Math.min(client.flowsMax ?? Infinity, jobsMax),
+  hasShortestWaits: true,
+})
+
+/**
+ * Reduces a client to its first job and a later one. The later job starts when the standbys have applied the first,
+ * because a standby that lacks a user's first login may forward requests that it would otherwise answer.
+ */
+function keepFirstAndLater({ lag, duration }: Scenario, client: ClientLoad): ClientLoad {
+  const { arrival, flow, flowsMax, sessions } = client
+  const highest = Math.max(...[lag.default, ...lag.links.map((row) => row.lag)].map(findHighestTried))
+  const settled = Math.min(2 * highest + sumBy(flow, ({ pause }) => pause) + JOB_TIME, (duration ?? 0) - 1)
+  if (arrival.kind === 'closed') {
+    const think = micros(Math.max(arrival.think, Math.floor(settled / 2)))
+    return limitJobs({ ...client, arrival: { ...arrival, think } }, Math.min(sessions ?? 1, SESSIONS_MAX) + 1)
+  }
+  if (!('per' in arrival)) return limitJobs(client, FORCED_JOBS)
+  const { burst = 1, count, per } = arrival
+  const interval = (burst * per) / count
+  const lastStart = Math.floor(((flowsMax ?? Infinity) - 1) / burst) * interval
+  const gap = micros(Math.ceil(Math.max(interval, Math.min(settled, lastStart))))
+  return limitJobs(
+    { ...client, arrival: { ...arrival, kind: 'constant-rate', count: 1, per: gap, burst: 1 } },
+    FORCED_JOBS,
+  )
+}
