@@ -118,7 +118,7 @@ describe.skipIf(!hasBrowser())('the advice', () => {
   it('is refused where jobs fail without lag', async () => {
     const { page, problems } = await open('compare', 'broken.yaml', '--only', 'none,go', '--report', PAGE)
     expect(await page.locator('.recommendation').innerText()).toMatch(
-      /^UNKNOWN: the figures are not valid\s+.*fail even without lag/,
+      /^UNKNOWN: the figures below are not valid\s+.*fail even without lag/,
     )
     expect(await page.locator('.chosen').count()).toBe(0)
     expect(problems).toEqual([])
