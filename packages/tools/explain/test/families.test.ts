@@ -17,6 +17,7 @@ it.each([
   [cli(500, '* node has been removed from the HA cluster. All vault data'), 'node-removed'],
   ['No raft cluster configuration found', 'empty-answer'],
   [cli(500, '* raft storage autopilot is not initialized'), 'autopilot-not-running'],
+  [cli(400, '* failed to taint entry in mounts table'), 'mount-not-tainted'],
   [cli(400, '* Path disabled in replication DR secondary mode'), 'dr-secondary'],
   [cli(400, '* could not verify hash file, possibly the snapshot'), 'snapshot-refused'],
   ['consul snapshot restore: failed to read snapshot file: EOF', '?other'],

@@ -159,6 +159,19 @@ export const CLUSTER_ERRORS: readonly KnownError[] = [
     retry: ['useless', 'Send the request to the active node.'],
   }),
   describe({
+    name: 'mount-not-tainted',
+    title: 'failed to taint entry in mounts table',
+    pattern: /failed to taint entry in mounts table/,
+    isWrapper: true,
+    meaning: 'The node could not mark a secrets engine as being disabled or moved, so the engine remains.',
+    causes: [
+      'If the node is a standby, it handled the request instead of forwarding it, as early builds of OpenBao 2.5 did.',
+      "If the node is active, it could not update its table of mounts. Look in the server's log.",
+    ],
+    retry: ['useless', 'Send the request to the active node.'],
+    page: 'docs/openbao.md#defects-of-standbys-by-version',
+  }),
+  describe({
     name: 'storage-not-opened',
     title: 'Error initializing storage',
     pattern: /Error initializing storage of type \w{1,20}|failed to open bolt file|failed to create fsm/,
