@@ -1,7 +1,7 @@
 /** After any error, the file of each flag has the earlier result or a whole new one, and the exit code is 4. */
 
 import { startCluster, type TestCluster } from 'fourtwelve'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -56,7 +56,10 @@ const ROWS: readonly Row[] = [
   { line: 'check % @', input: HISTORY, flags: [REPORT] },
   { line: 'export % @', input: HISTORY, flags: [['--output', 'out/a.ndjson']] },
   { line: 'import % --force @', input: ['vault.hcl', 'typo.hcl'], flags: [['--output', 'out/a.yaml']] },
+  { line: 'init --force % @', input: ['--full', '--typo'], flags: [['', 'out/a.yaml']] },
 ]
+
+const FUZZ = 'fuzz --mutant index-before-write --seeds 1..20 --jobs 1'
 
 const LONG_ROWS: readonly Row[] = [
   { line: 'playground % @', input: JOBS, flags: [['--out', 'out/a.html']] },
@@ -129,7 +132,7 @@ describe.skipIf(shouldSkip(whyNot) || (IS_LONG && lacks('unshare', '-rm', 'true'
       const { code, errors } = await run(line)
       expect([code, errors], line).toEqual([4, expect.stringContaining('cannot be written: no space left')])
       expectWhole(listFiles())
-      if (others.includes(JUNIT)) expect(read(JUNIT[1])).toContain('the verdict is PASS')
+      if (others.includes(JUNIT)) expect(read(JUNIT[1])).toMatch(/<testcase (?![^]*<error)/)
     }
 
     const earlier = listFiles().map(read)
@@ -143,6 +146,42 @@ describe.skipIf(shouldSkip(whyNot) || (IS_LONG && lacks('unshare', '-rm', 'true'
     expect(listChanged()).toEqual(row.line.startsWith('run') ? [JUNIT[1]] : [])
     expectWhole(listFiles())
   })
+
+  // `serve` removes its ready file when it ends, so an earlier one is that of a server that still runs.
+  test('survives each error of serve --ready-file', async () => {
+    const { cwd, run, read } = prepare()
+    const earlier = `${JSON.stringify({ version: 1, pid: process.pid, cluster_id: 'a', root_token: 'b' }, null, 2)}\n`
+    writeFileSync(join(cwd, 'out/a.json'), earlier)
+    const line = 'serve --port 0 --standbys 0 --storage memory --ready-file out/a.json'
+    const [mistaken, onFullDisk] = [await run(`${line} --lag typo`), await run(line, ON_FULL_DISK)]
+    expect([mistaken.code, mistaken.errors]).toEqual([4, expect.stringContaining('typo')])
+    expect([onFullDisk.code, onFullDisk.errors]).toEqual([4, expect.stringContaining('a.json cannot be written')])
+    expect([readdirSync(join(cwd, 'out')), read('out/a.json')]).toEqual([['a.json'], earlier])
+  })
+
+  // These commands replace no file, so a finding that differs from an earlier one gets a new name.
+  leaveToLong(() =>
+    test.each([
+      { line: `${FUZZ} --out out`, before: null },
+      { line: 'merge part.json --out out', before: `${FUZZ} --shard 1/1 --save part.json` },
+    ])('survives each error of $line', async ({ line, before }) => {
+      const { cwd, run, read } = prepare()
+      const readAll = () => readdirSync(join(cwd, 'out')).map((name) => read(`out/${name}`))
+      if (before !== null) await run(before)
+      expect((await run(line)).code).toBe(1)
+      const [finding] = readAll()
+      const edited = '# The user has edited this finding.\n'
+      writeFileSync(join(cwd, 'out', readdirSync(join(cwd, 'out'))[0]), edited)
+
+      expect((await run(`${line} typo.yaml`)).code).toBe(4)
+      const onFullDisk = await run(line, ON_FULL_DISK)
+      expect([onFullDisk.code, onFullDisk.errors]).toEqual([4, expect.stringContaining('cannot be written')])
+      expect(readAll()).toEqual([edited])
+
+      expect((await run(`${line} --junit /dev/full`)).code).toBe(4)
+      expect(new Set(readAll())).toEqual(new Set([edited, finding]))
+    }),
+  )
 
   leaveToLong(() =>
     test.each(['', 'ln out/a.ndjson out/link; '])(
