@@ -76,9 +76,8 @@ describe('JUnit XML', () => {
       'invariant header-index-applied',
       'threshold http_412 rate&lt;0.1',
       'must happen http_412 &gt;= 1',
-      'the verdict is PASS',
     ])
-    expect(xml).toContain('<testsuite name="asked" tests="8" failures="2" errors="0" skipped="1" time="0.250">')
+    expect(xml).toContain('<testsuite name="asked" tests="7" failures="1" errors="0" skipped="1" time="0.250">')
     expect(xml).toContain('<property name="simulated_time" value="11.000000"/>')
     expect(xml).toContain('name="step 1: POST auth/token/create on n0" time="0.000"')
     expect(xml).toContain(
@@ -104,7 +103,7 @@ describe('JUnit XML', () => {
     const xml = junitXml([
       suite(handMadeRun({ scenario: expecting('{}'), steps: [], measurements: new Measurements([]) })),
     ])
-    expect(xml).toContain('name="the verdict is PASS" time="0.000">')
+    expect(xml).toContain('name="the run is conclusive" time="0.000">')
     expect(xml).toContain('failures="1"')
   })
 

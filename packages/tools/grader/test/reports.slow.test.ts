@@ -33,7 +33,7 @@ test('shows the requests, the fix and the command of a failure in every form, an
     `Repeat: npx fourtwelve grade --only new-token --config ${shellQuote(CONFIG)} --standbys 1 --client hvac --`,
   )
   expect(out.split('\n').filter((line) => line.length > 80 && !line.includes('Repeat: '))).toEqual([])
-  expect(readFileSync(junit, 'utf8')).toContain('tests="4" failures="2" errors="0" skipped="1"')
+  expect(readFileSync(junit, 'utf8')).toContain('tests="3" failures="1" errors="0" skipped="1"')
   expect(readFileSync(page, 'utf8')).toContain('<h1 class="sentence">The client fails 1 of 2 trials')
   for (const file of [junit, page]) expect(readFileSync(file, 'utf8')).not.toContain('<b>&')
 })

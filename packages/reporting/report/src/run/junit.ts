@@ -1,7 +1,7 @@
 /**
- * Renders results as JUnit XML that the schema of Jenkins's xUnit plugin accepts. Each scenario is a suite. Its verdict
- * is a case, and so is each step with expectations, invariant, threshold and must-happen condition. A scenario that
- * could not be run is an error.
+ * Renders results as JUnit XML that the schema of Jenkins's xUnit plugin accepts. Each scenario is a suite. Each step
+ * with expectations, invariant, threshold and must-happen condition is a case. A scenario that could not be run is an
+ * error.
  */
 
 import type { Result } from '@fourtwelve/checker'
@@ -32,8 +32,6 @@ export type JunitSuite =
       readonly cases: readonly Case[]
       readonly result: Result
       readonly seconds?: number
-      /** A text that is added to every failure of the suite. */
-      readonly hint?: string
     }
 
 export interface Case {
@@ -55,10 +53,12 @@ interface Suite {
 
 /** `files` has the file of each suite. Suites with the same name get their files added to that name. */
 export function junitXml(suites: readonly JunitSuite[], files: readonly string[] = []): string {
-  const results = suites.map(suiteOf).map((suite, at, others) => {
-    const isAmbiguous = others.some(({ name }, other) => name === suite.name && files[other] !== files[at])
-    return isAmbiguous ? { ...suite, name: `${suite.name} (${files[at]})` } : suite
-  })
+  const results = suites
+    .map((suite) => addVerdictCase(suiteOf(suite)))
+    .map((suite, at, others) => {
+      const isAmbiguous = others.some(({ name }, other) => name === suite.name && files[other] !== files[at])
+      return isAmbiguous ? { ...suite, name: `${suite.name} (${files[at]})` } : suite
+    })
   const all = results.flatMap(({ cases }) => cases)
   const seconds = sumBy(results, (suite) => suite.seconds)
   return [
@@ -70,12 +70,14 @@ export function junitXml(suites: readonly JunitSuite[], files: readonly string[]
   ].join('\n')
 }
 
-const createVerdictCase = (result: Result): Case => ({
-  name: 'the verdict is PASS',
-  outcome: result.verdict === 'pass' ? 'passed' : 'failed',
-  seconds: 0,
-  message: explainVerdict(result),
-})
+/** Adds a failed case for a verdict that no other case shows, so that CI counts each failure once. */
+function addVerdictCase(suite: Suite): Suite {
+  const { result, cases } = suite
+  const isShown = cases.some(({ outcome }) => outcome === 'failed' || outcome === 'error')
+  if (result === undefined || result.verdict === 'pass' || isShown) return suite
+  const name = result.verdict === 'inconclusive' ? 'the run is conclusive' : 'no harm is found'
+  return { ...suite, cases: [...cases, { name, outcome: 'failed', seconds: 0, message: explainVerdict(result) }] }
+}
 
 /**
  * Returns the outcome of a check whose failure the result reports as a finding with this code. Without that finding, a
@@ -85,10 +87,8 @@ export const findOutcome = (holds: boolean, code: string, { findings }: Result):
   holds ? 'passed' : findings.some((finding) => finding.code === code) ? 'failed' : 'skipped'
 
 function suiteOf(suite: JunitSuite): Suite {
-  if (suite.kind === 'cases') {
-    const { name, cases, result, hint = '', seconds = sumBy(cases, (one) => one.seconds) } = suite
-    return { name, seconds, cases: [...cases, createVerdictCase(result)], result, hint }
-  }
+  if (suite.kind === 'cases')
+    return { ...suite, seconds: suite.seconds ?? sumBy(suite.cases, ({ seconds }) => seconds), hint: '' }
   if (suite.kind === 'not-run') {
     const cases: Case[] = [{ name: 'the scenario can be run', outcome: 'error', seconds: 0, message: suite.why }]
     return { name: suite.file, seconds: 0, cases, hint: '' }
@@ -98,12 +98,7 @@ function suiteOf(suite: JunitSuite): Suite {
     name: report.scenario.name,
     seconds: suite.seconds,
     ...(report.runtime === 'live' ? {} : { simulatedSeconds: report.run.ended / MICROS_PER_SECOND }),
-    cases: [
-      ...stepCases(report),
-      ...invariantCases(report),
-      ...conditionCases(report),
-      createVerdictCase(report.result),
-    ],
+    cases: [...stepCases(report), ...invariantCases(report), ...conditionCases(report)],
     result: report.result,
     hint: `Repeat with: ${findRepeatCommand(report) ?? repro}`,
   }
