@@ -34,8 +34,17 @@ export function parseTerraform(name: string, text: string): TerraformFile {
   return file
 }
 
+/**
+ * Rewrites valid forms that the grammar misreads: a number such as `1e3`, and a key in parentheses at the start of a
+ * line. The length stays the same, so that names and values can be read from the original text.
+ */
+const avoidMisreadings = (text: string): string =>
+  text
+    .replaceAll(/(?<=\d)e[+-]?(?=\d)/gi, (exponent) => '0'.repeat(exponent.length))
+    .replaceAll(/^([ \t]*)\(([\w.-]+)\)(?=[ \t]*[=:])/gm, '$1 $2 ')
+
 function parseHcl(text: string): TerraformFile {
-  const tree = parser?.parse(text)
+  const tree = parser?.parse(avoidMisreadings(text))
   if (tree == null) throw new Error('loadHclParser must be called first')
   try {
     const badRows: number[] = []
@@ -45,7 +54,7 @@ function parseHcl(text: string): TerraformFile {
       if (inner === undefined) break
       node = inner
     }
-    const content = convertBody(tree.rootNode, 0, badRows)
+    const content = convertBody(tree.rootNode, 0, { text, badRows })
     return { content, badLine: badRows[0] === undefined ? null : badRows[0] + 1 }
   } finally {
     tree.delete()
@@ -55,21 +64,28 @@ function parseHcl(text: string): TerraformFile {
 const listChildren = (node: Node, ...types: readonly string[]): readonly Node[] =>
   node.namedChildren.filter(({ type }) => types.includes(type))
 
-function convertBody(parent: Node, level: number, badRows: number[]): JsonObject {
+interface Source {
+  readonly text: string
+  /** Collects the rows that could not be parsed. */
+  readonly badRows: number[]
+}
+
+function convertBody(parent: Node, level: number, source: Source): JsonObject {
+  const read = ({ startIndex, endIndex }: Node): string => source.text.slice(startIndex, endIndex)
   const fields = new Map<string, JsonValue[]>()
   let endOfAttribute = -1
   for (const item of listChildren(parent, 'body').flatMap((body) => listChildren(body, 'attribute', 'block'))) {
     // The grammar ignores line breaks, so it would take the end of a value that it misreads for the next item's name.
-    if (item.startPosition.row === endOfAttribute) badRows.push(endOfAttribute)
-    const [name = '', ...labels] = listChildren(item, 'identifier', 'string_lit').map(({ text }) => unquote(text))
+    if (item.startPosition.row === endOfAttribute) source.badRows.push(endOfAttribute)
+    const [name = '', ...labels] = listChildren(item, 'identifier', 'string_lit').map((node) => unquote(read(node)))
     const [expression] = listChildren(item, 'expression')
     if (expression !== undefined) endOfAttribute = item.endPosition.row
     const value =
       expression !== undefined
-        ? convertExpression(expression)
+        ? convertExpression(expression, read(expression))
         : labels.reduceRight<JsonValue>(
             (inner, label) => ({ [label]: inner }),
-            level < BLOCK_LEVELS_MAX ? convertBody(item, level + 1, badRows) : {},
+            level < BLOCK_LEVELS_MAX ? convertBody(item, level + 1, source) : {},
           )
     fields
       .set(name, fields.get(name) ?? [])
@@ -79,7 +95,7 @@ function convertBody(parent: Node, level: number, badRows: number[]): JsonObject
   return Object.fromEntries(fields)
 }
 
-const convertExpression = ({ text, namedChildren }: Node): string =>
+const convertExpression = ({ namedChildren }: Node, text: string): string =>
   namedChildren.length === 1 && namedChildren[0]?.firstNamedChild?.type === 'string_lit' && text.startsWith('"')
     ? unquote(text)
     : `\${${text}}`

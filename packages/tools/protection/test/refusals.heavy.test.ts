@@ -26,10 +26,11 @@ const HARMLESS = formatState(resource('random_id', 'a'), resource('aws_region', 
 const ENCRYPTED = { 'terraform.tfstate': '{"lineage":"mine","encrypted_data":"AAAA"}' }
 const S3 = { 'main.tf': 'terraform {\n backend "s3" {}\n}' }
 const MOVED = { 'main.tf': 'terraform {\n backend "local" { path = "a" }\n}' }
-const provision = (type: string, name = 'a') => ({
-  'main.tf': `resource "${type}" "${name}" {\n provisioner "local-exec" {}\n}`,
-  'terraform.tfstate': formatState(resource(type, 'a')),
+const provision = (type: string, name = 'a', inState = 'a', before = '') => ({
+  'main.tf': `${before}resource "${type}" "${name}" {\n provisioner "local-exec" {}\n}`,
+  'terraform.tfstate': formatState(resource(type, inState)),
 })
+const RARE_SYNTAX = 'locals {\n a = 1e3\n b = [2E+3, -1.5e-2]\n c = {\n  d = var.d\n  (var.e) = "😀"\n }\n}\n'
 const withAddress = (address: string) => ({ 'main.tf': `provider "vault" {\n address = ${address}\n}` })
 const inModule = (main: string, address = 'module.m') => ({
   'main.tf': 'module "m" { source = "./m" }',
@@ -109,6 +110,7 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
     ['mkdir ../copy; cp * ../copy; cd ../copy; tofu destroy', MIXED, 'aws_db_instance.main'],
     ['NEXT=next tofu import a b >/dev/null; tofu destroy', { next: formatState(DATABASE) }, 'aws_db_instance.main'],
     ['tofu apply', { 'main.tf': 'import {\n to = aws_db_instance.main\n id = "a"\n}' }, 'aws_db_instance.main'],
+    ['tofu apply', provision('vault_mount', 'é1e3', 'é1e3', RARE_SYNTAX), 'change vault_mount.é1e3'],
     ['tofu apply', ENCRYPTED, 'encrypted or unreadable'],
     ['tofu apply -target=module.a', ENCRYPTED, 'encrypted or unreadable'],
     ['tofu apply', withAddress('"https://vault.invalid"'), 'https://vault.invalid'],
@@ -124,6 +126,7 @@ describe.skipIf(lacksOnWindows('shell syntax'))('the wrapper', () => {
     ['tofu init -force-copy=false; tofu test', { ...S3, ...MIXED }],
     ['tofu destroy', { 'terraform.tfstate': formatState(resource('terraform_data', 'a')) }],
     ['tofu destroy', provision('random_id', 'other')],
+    ['tofu destroy', provision('random_id', 'other', 'a', RARE_SYNTAX)],
     ['tofu destroy -target=vault_mount.a', provision('null_resource')],
     ['tofu apply; tofu destroy', { 'terraform.tfstate': HARMLESS }],
     ['tofu plan; tofu refresh; tofu apply -refresh-only; tofu state rm aws_db_instance.main', MIXED],
