@@ -65,6 +65,11 @@ function formatRestoreCommand(copy: string, path: string): string {
   return existsSync(dirname(path)) ? command : `mkdir -p ${shellQuote(dirname(path))} && ${command}`
 }
 
+/** Names the entries of the home directory that a command has replaced only in its substitute. */
+export function reportKeptEntries(paths: readonly string[], discarded: string, say: Say): void {
+  if (paths.length > 0) say(`kept your ${nameFiles(paths)}. What your command wrote instead is in:`, discarded)
+}
+
 /** Warns that a real apply would now start from what the setup has written over the user's state. */
 export function warnOfTemporaryState(written: readonly string[], original: FileSnapshot, say: Say): void {
   const replaced = written.filter((path) => typeof original.get(path) === 'object' && !path.endsWith('.backup'))

@@ -22,6 +22,7 @@ import {
   createRefusal,
   describeError,
   describeShallowSearch,
+  reportKeptEntries,
   reportKilledRun,
   reportOutcome,
   showPath,
@@ -179,7 +180,8 @@ class Protection {
     this.#wrappers.stop()
     try {
       const left = this.#restore()
-      this.#home.keepNewEntries()
+      const discarded = join(this.#copies.directory, 'discarded-home')
+      reportKeptEntries(this.#home.keepNewEntries(discarded), discarded, this.#options.say)
       this.#copies.close((copy) => left.some((file) => file.copy === copy))
     } catch (error) {
       const message = `error: your files may not be restored: ${describeError(error)}. The copies are in:`

@@ -3,10 +3,10 @@
  * is not set. Every other entry is a link to the real one, and the real token file is never touched.
  */
 
-import { cpSync, lstatSync, mkdirSync, readlinkSync, symlinkSync } from 'node:fs'
+import { cpSync, lstatSync, mkdirSync, readlinkSync, renameSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { isSame, listNames, readEntry, type FileSnapshot } from './file-snapshot.ts'
-import { findHome } from './saved-copies.ts'
+import { findHome, locateCopy } from './saved-copies.ts'
 import type { Environment } from './user-commands.ts'
 import { TOKEN_FILE } from './vault-files.ts'
 
@@ -36,13 +36,25 @@ export class SubstituteHome {
     return { HOME: this.#substitute }
   }
 
-  /** Copies to the real home directory what a command has created in the substitute, or has put in a link's place. */
-  keepNewEntries(): void {
+  /**
+   * Copies to the real home directory what a command has created in the substitute. An entry of the user's is never
+   * overwritten: the command may have moved only the link aside, or another process may have written the entry since.
+   * The command's version is then moved below `discarded`. Returns the paths of those entries of the user's.
+   */
+  keepNewEntries(discarded: string): readonly string[] {
+    const kept: string[] = []
     for (const name of listEntries(this.#substitute)) {
       const [entry, real] = [join(this.#substitute, name), join(this.#home, name)]
       if (lstatSync(entry).isSymbolicLink() && readlinkSync(entry) === real) continue
-      cpSync(entry, real, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true, filter: isCopyable })
+      if (lstatSync(real, { throwIfNoEntry: false }) === undefined) {
+        cpSync(entry, real, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true, filter: isCopyable })
+        continue
+      }
+      mkdirSync(locateCopy(discarded, this.#home), { recursive: true, mode: 0o700 })
+      renameSync(entry, locateCopy(discarded, real))
+      kept.push(real)
     }
+    return kept
   }
 }
 

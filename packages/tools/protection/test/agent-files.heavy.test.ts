@@ -64,16 +64,29 @@ describe.skipIf(lacksOnWindows('shell syntax'))('after Agent', () => {
 describe.skipIf(lacksOnWindows('symbolic links'))('the home directory', () => {
   const HOME = { [TOKEN_FILE]: 'mine', '../home/settings': 'old' }
 
-  test('of a command without a token lacks only the token file, and keeps what the command writes', async () => {
+  test('of a command without a token lacks only the token file, and keeps what the command creates', async () => {
     const { protect, shell, read } = createProject(HOME, { PATH: '/usr/bin:/bin' })
     const protection = protect('make')
     protection.endSetup({ VAULT_TOKEN: undefined })
     const script =
-      'cd; cat settings; ! [ -e .vault-token ]; printf test > .vault-token; mkdir a; printf new > a/b; cp a/b c; mv c settings'
+      'cd; cat settings; ! [ -e .vault-token ]; printf test > .vault-token; mkdir a; printf new > a/b; printf new > settings'
     const result = await shell({ env: { ...protection.env, ...protection.finalVariables } }, script)
     protection.end()
     expect(result).toEqual({ code: 0, out: 'old', err: '' })
     expect([TOKEN_FILE, '../home/a/b', '../home/settings'].map(read)).toEqual(['mine', 'new', 'new'])
+  })
+
+  test('keeps a file that the command has moved aside, or that the user has created meanwhile', async () => {
+    const { protect, shell, read, write, said, listCopies } = createProject(HOME, { PATH: '/usr/bin:/bin' })
+    const protection = protect('make')
+    protection.endSetup({ VAULT_TOKEN: undefined })
+    write('../home/notes', 'mine')
+    const script = 'cd; mv settings settings.bak; printf a > settings; printf b > notes'
+    await shell({ env: { ...protection.env, ...protection.finalVariables } }, script)
+    protection.end()
+    expect(['../home/settings', '../home/settings.bak', '../home/notes'].map(read)).toEqual(['old', 'old', 'mine'])
+    expect(listCopies()).toEqual(['discarded-home a', 'discarded-home b'])
+    expect(said).toEqual([expect.stringMatching(/^kept your .*notes and .*settings\./)])
   })
 
   test.each([
