@@ -255,6 +255,7 @@ leaveToLong(() =>
     test.each([
       [['vault', '--failover', 'real'], 'needs an election'],
       [['vault', '--clusters', '2'], 'needs replication'],
+      [['vault', '--set', 'version=1.9.4+ent'], 'cannot imitate the standbys of version 1.9.4+ent'],
       [['vault', '--dialect', 'openbao'], 'leave out --dialect'],
       [[process.execPath], 'prints no version of Vault or OpenBao'],
       [[join(folder, 'missing')], 'cannot be started'],
