@@ -6,6 +6,7 @@
 import { listFindings } from '@fourtwelve/checker'
 import { replaceAddresses, type ProxyOptions } from '@fourtwelve/http'
 import type { NodeId } from '@fourtwelve/protocol'
+import { readTokenLog } from '@fourtwelve/test-cluster'
 import { systemError, UserError } from '@fourtwelve/text'
 import { formatAddress, HOST, type NodePorts } from './gateway/node-ports.ts'
 import { readChanges } from './harm/changes.ts'
@@ -105,6 +106,8 @@ export async function gradeClient(options: GradeOptions, machine: Machine = REAL
     }
     const isIdle = setup !== null && setupRequests === 0
     const ofSetup = listFindings('idle-setup', 'warning', isIdle ? IDLE_SETUP_WARNING.replace('warning: ', '') : null)
+    // The setup can also hand over a token in a file, as `vault login` does.
+    const isFromSetup = setup === null ? (): boolean => false : readTokenLog(options.tokenLog)
     await stage.save()
     const restoreLocalState = options.saveLocalState()
     const { variables } = setup ?? {}
@@ -119,12 +122,13 @@ export async function gradeClient(options: GradeOptions, machine: Machine = REAL
     return await runAllTrials(options, findChanges, values, ofSetup, (start, aim) => {
       restoreLocalState()
       const env = options.prepareEnvironment(address, { ...(options.hasToken ? {} : NO_TOKEN), ...variables })
+      const provided = [env['VAULT_TOKEN'], ...Object.values(variables ?? {})].filter(Boolean)
       const receive = (next: Handle): void => void (handle = next)
       return runTrial(start, {
         stage,
         address,
         nodeAddresses,
-        provided: Object.values({ root: env['VAULT_TOKEN'], ...variables }).flatMap((value) => value || []),
+        isProvided: (token) => provided.includes(token) || isFromSetup(token),
         startClient: () => machine.startClient(words, env),
         until,
         always,

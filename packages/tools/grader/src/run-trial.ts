@@ -33,8 +33,8 @@ export interface RunSetup {
   /** The URL of the gateway, which the client gets as VAULT_ADDR. */
   readonly address: string
   readonly nodeAddresses: Readonly<Record<NodeId, string>>
-  /** The values that `grade` has put into the client's environment and that can be tokens. */
-  readonly provided: readonly string[]
+  /** Returns whether the client has got a token from `grade` or from the setup. */
+  readonly isProvided: (token: string) => boolean
   readonly startClient: () => ClientProcess
   readonly until: StartCheck | null
   readonly always: StartCheck | null
@@ -127,7 +127,7 @@ export async function runTrial(start: TrialPlan['start'], setup: RunSetup): Prom
   const timeout = setTimeout(end, timeoutMs, overdue)
   timers.push(timeout)
 
-  const log = new ExchangeLog(stage.dialect, createLocator(positions), setup.provided)
+  const log = new ExchangeLog(stage.dialect, createLocator(positions), setup.isProvided)
   const repeated = new Set([
     ...positions.flatMap(({ occurrence, usual }) => (occurrence > 1 ? [usual.key] : [])),
     ...(setup.baseline?.exchanges ?? []).flatMap(({ isAbandoned, key }) => (isAbandoned ? [key] : [])),

@@ -81,6 +81,14 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', () => {
     expect(report.trials.at(-1)?.reason).toContain('It sent no request, although it had in the baseline.')
   })
 
+  test('that never retries fails with a token that the setup has left in a file', async () => {
+    const file = join(mkdtempSync(join(folder, 'work-')), 'token')
+    const setup = `curl -fsS -d '{"password":"pw"}' "$VAULT_ADDR/v1/auth/userpass/login/ci" | sed 's/.*"client_token":"//; s/".*//' > ${file}`
+    const script = `VAULT_TOKEN=$(cat ${file}); ${CURL} ${READ}`
+    const { code, trials } = await grade(['--no-token', '--setup', setup, '--only', 'new-token'], ['sh', '-c', script])
+    expect([code, trials['new-token']?.requests.map(({ status }) => status)]).toEqual([1, [412]])
+  })
+
   leaveToLong(() =>
     test('retries the 412s of the root token that it was given', async () => {
       const { report, trials } = await grade(

@@ -3,7 +3,7 @@
  * tokens. The evidence is kept in the run's directory, so that overlapping runs can read it.
  */
 
-import { isInTokenLog } from '@fourtwelve/test-cluster'
+import { readTokenLog } from '@fourtwelve/test-cluster'
 import { join } from 'node:path'
 import { CallResults, identifyContent } from './call-results.ts'
 import { resolveLinks, type SavedEntry } from './file-snapshot.ts'
@@ -123,7 +123,7 @@ export class Evidence {
     const tokenLog = join(this.#directory, RUN_FILES.tokens)
     return (path, entry) =>
       this.#tokenFiles.includes(path)
-        ? typeof entry === 'object' && isInTokenLog(tokenLog, entry.bytes.toString().trim())
+        ? typeof entry === 'object' && readTokenLog(tokenLog)(entry.bytes.toString().trim())
         : [path, removeBackupSuffix(path)].some((each) => written.has(resolveLinks(each)))
   }
 }

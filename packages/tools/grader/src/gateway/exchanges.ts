@@ -241,11 +241,11 @@ export class ExchangeLog {
   #isAtRisk = false
   readonly #dialect: Dialect
   readonly #locator: Locator
-  readonly #provided: readonly string[]
+  readonly #isProvided: (token: string) => boolean
 
-  /** `provided` has the values that `grade` has put into the client's environment, of which some are tokens. */
-  constructor(dialect: Dialect, locator: Locator, provided: readonly string[] = []) {
-    this.#provided = provided
+  /** `isProvided` returns whether the client has got a token from `grade` or from the setup. */
+  constructor(dialect: Dialect, locator: Locator, isProvided: (token: string) => boolean = () => false) {
+    this.#isProvided = isProvided
     this.#dialect = dialect
     this.#locator = locator
   }
@@ -290,7 +290,7 @@ export class ExchangeLog {
       addressee,
       token,
       hasNewToken: token !== null && this.#newTokens.has(token),
-      hasProvidedToken: token !== null && this.#provided.includes(token) && !hasBatchToken({ token }),
+      hasProvidedToken: token !== null && this.#isProvided(token) && !hasBatchToken({ token }),
       hasIndex: index.length > 0,
       index: index.join(),
       hasInlineLogin: this.#dialect.name === 'openbao' && findHeader(headers, 'x-vault-inline-auth-path') !== undefined,

@@ -37,8 +37,11 @@ export function openTokenLog(file: string): (exchange: TokenExchange) => void {
   }
 }
 
-export const isInTokenLog = (file: string, token: string): boolean =>
-  tryOr(false, () => readFileSync(file).includes(digestToken(token)))
+/** Returns a function that says whether a token was in the log when it was read. */
+export function readTokenLog(file: string): (token: string) => boolean {
+  const digests = tryOr('', () => readFileSync(file, 'latin1'))
+  return (token) => digests !== '' && digests.includes(digestToken(token))
+}
 
 function listTokens({ path, token, status, responseBody }: TokenExchange): readonly string[] {
   if (status !== 200 || !isJsonObject(responseBody)) return []
