@@ -2,7 +2,6 @@
 
 import {
   assessRange,
-  evaluateRun,
   isUpperLimit,
   isWithinLimit,
   listJobLimits,
@@ -22,7 +21,14 @@ import { listSimulatedHarm } from './repeat-findings.ts'
 import type { LinkRepeat, MeasuredRun, Repeats, ReportedCondition } from './run-report.ts'
 import { hasUnluckyJobs } from './unlucky/routes.ts'
 import { tryUnluckyJobs } from './unlucky/try-plans.ts'
-import { addSettings, createVariant, simulateVariant, type RepeatedFile, type RunVariant } from './variants.ts'
+import {
+  addSettings,
+  createVariant,
+  measureVariant,
+  simulateVariant,
+  type RepeatedFile,
+  type RunVariant,
+} from './variants.ts'
 
 const COUNT = { aggregate: { kind: 'count' } } as const
 
@@ -43,17 +49,7 @@ function repeatWithLinks(report: MeasuredRun, file: RepeatedFile): LinkRepeat | 
   const scenario = file.load(variant)
   const result = simulateVariant(scenario, report.events)
   if (scenario === null || result === null) return undefined
-  const { run, events } = result
-  const evaluation = evaluateRun(scenario, run, [], false)
-  const first: MeasuredRun = {
-    scenario,
-    seed: scenario.seed,
-    runtime: 'simulation',
-    fingerprint: null,
-    events,
-    run,
-    evaluation,
-  }
+  const first = measureVariant(scenario, result)
   const isHarmful = hasHarm({ ...first, ...repeatRun(first, { ...file, set: variant.set }) })
   return { repro: isHarmful ? file.writeCommand(variant) : null }
 }

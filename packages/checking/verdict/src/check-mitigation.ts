@@ -3,11 +3,12 @@
 import type { Finding } from '@fourtwelve/checker'
 import { tryMitigation, type CheckInRun, type Mitigation, type RunCheck } from '@fourtwelve/comparison'
 import { evaluateRun, interpretScenario, isUpperLimit, type Scenario, type Threshold } from '@fourtwelve/scenario'
-import { startRun } from '@fourtwelve/scenario/simulated'
+import { startRepeat } from '@fourtwelve/scenario/simulated'
 import { addRepeats } from './add-repeats.ts'
 import { listSimulatedHarm } from './repeat-findings.ts'
-import type { MeasuredRun } from './run-report.ts'
-import type { RepeatedFile } from './variants.ts'
+import { hasUnluckyJobs } from './unlucky/routes.ts'
+import { tryUnluckyJobs } from './unlucky/try-plans.ts'
+import { measureVariant, type RepeatedFile } from './variants.ts'
 
 /** A first run with this many events takes several seconds, so a longer one leaves the thresholds unchecked. */
 const EVENTS_MAX = 2_000_000
@@ -25,8 +26,9 @@ const WITHOUT_TEXT: RepeatedFile = { set: [], readWritten: () => ({}), load: () 
 /** Returns whether the threshold holds whenever no job is harmed. */
 const limitsHarm = (threshold: Threshold): boolean => threshold.metric.name.endsWith('_jobs') && isUpperLimit(threshold)
 
+/** An outage can come during a job as well as between two, so the harm that it would then do counts. */
 const isMissed = (findings: readonly Finding[]): boolean =>
-  findings.some(({ severity }) => severity === 'threshold-missed')
+  findings.some(({ code, severity }) => severity === 'threshold-missed' || code === 'outage-between-jobs')
 
 const isOpen = (findings: readonly Finding[]): boolean => findings.some(({ code }) => code === 'not-tested')
 
@@ -57,8 +59,18 @@ function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: Re
     const changed = scenario && tryMitigation(mitigation, scenario)
     return changed === null || 'reason' in changed ? null : expectOnly(changed, expected)
   }
-  const first = simulate(mitigate(unmitigated, thresholds), others.length === 0 ? EVENTS_FOR_JOBS_MAX : EVENTS_MAX)
-  if (first === null) return { harmsJobs: false, missed: [], unchecked: others.map(({ text }) => text) }
+  const mitigated = mitigate(unmitigated, thresholds)
+  const unchecked = others.map(({ text }) => text)
+  if (mitigated === null) return { harmsJobs: false, missed: [], unchecked }
+  const { simulation, runAtMost } = startRepeat(mitigated)
+  const { run, measurements } = runAtMost(others.length === 0 ? EVENTS_FOR_JOBS_MAX : EVENTS_MAX, () => false)
+  if (run === null) {
+    // The unlucky jobs need only the beginning of a run.
+    const scenario = expectOnly(mitigated, [NO_HARM])
+    const unlucky = hasUnluckyJobs(scenario) ? tryUnluckyJobs(scenario, measurements, simulation.events()) : null
+    return { harmsJobs: measurements.counts().wrong_jobs > 0 || unlucky?.harm != null, missed: [], unchecked }
+  }
+  const first = measureVariant(mitigated, { run, events: simulation.events() })
 
   const judge = (expected: readonly Threshold[]): readonly Finding[] => {
     const scenario = expectOnly(first.scenario, expected)
@@ -69,7 +81,7 @@ function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: Re
   const isEmpty = (text: string): boolean =>
     first.evaluation.thresholds.some((one) => one.text === text && one.unchecked !== undefined)
   if (!isMissed(together) && !isOpen(together))
-    return { harmsJobs: false, missed: [], unchecked: others.map(({ text }) => text).filter(isEmpty) }
+    return { harmsJobs: false, missed: [], unchecked: unchecked.filter(isEmpty) }
 
   // The repeats end at the first harm, so each threshold is judged alone to find all that are missed.
   const judgeAlone = (one: Threshold): { text: string; found: readonly Finding[] } => ({
@@ -87,15 +99,4 @@ function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: Re
     missed: judged.flatMap(({ text, found }) => (isMissed(found) ? { text, value: findValue(text) } : [])),
     unchecked: judged.flatMap(({ text, found }) => (!isMissed(found) && (isOpen(found) || isEmpty(text)) ? text : [])),
   }
-}
-
-function simulate(scenario: Scenario | null, eventsMax: number): MeasuredRun | null {
-  if (scenario === null) return null
-  const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
-  const { simulation, runAtMost } = startRun(scenario, { isLean, realCrypto: null })
-  const { run } = runAtMost(eventsMax, () => false)
-  if (run === null) return null
-  const evaluation = evaluateRun(scenario, run, [], false)
-  const { seed } = scenario
-  return { scenario, seed, runtime: 'simulation', fingerprint: null, events: simulation.events(), run, evaluation }
 }

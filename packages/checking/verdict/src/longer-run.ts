@@ -59,9 +59,22 @@ export const hasLuckyRouting = (scenario: Scenario): boolean =>
 export const findTimeForDoubts = (report: MeasuredRun, doubts: readonly Doubt[]): number =>
   Math.max(0, ...doubts.map(({ limit }) => findDecidingTime(report, limit)))
 
+/** Returns the settings with which clients that would all end early keep starting jobs in a longer run. */
+function raiseFlowsMax(scenario: Scenario, duration: number, scale: number): readonly Setting[] {
+  const jobs = new Map<string, number>()
+  for (const client of mayEndEarly(scenario) ? scenario.clients : []) {
+    const { arrival, flowsMax } = client
+    if (flowsMax === null || arrival.kind === 'once') continue
+    const name = getWrittenName(client)
+    const own = 'per' in arrival ? (duration * arrival.count) / arrival.per : flowsMax * scale
+    jobs.set(name, (jobs.get(name) ?? 0) + Math.ceil(own))
+  }
+  return [...jobs].map(([name, max]) => [`clients.${name}.flows_max`, String(max)])
+}
+
 /** With `doubts`, the run also has the routing that a real load balancer can give its clients. */
 export function runLonger(
-  { scenario, events }: MeasuredRun,
+  { scenario, run, events }: MeasuredRun,
   needed: number,
   doubts: readonly Doubt[],
   file: RepeatedFile,
@@ -72,8 +85,10 @@ export function runLonger(
   const clients = doubts.length === 0 ? [] : scenario.clients
   const randomized = [...new Set(clients.filter(takesTurns).map(getWrittenName))]
   const moved = clients.filter((client) => keepsFewConnections(scenario, client)).map(({ name }) => name)
+  const moreJobs = doubts.length > 0 && scale > 1 ? raiseFlowsMax(scenario, duration, scale) : []
   const set = addSettings(file.set, [
     ...(scale === 1 ? [] : [['duration', formatDuration(duration)] as const]),
+    ...moreJobs,
     ...randomized.map((name): Setting => [`clients.${name}.routing`, 'random']),
   ])
   const variant = { set, seed: scenario.seed }
@@ -89,12 +104,13 @@ export function runLonger(
     ...(randomized.length === 0 ? [] : ['random routing']),
     ...(moved.length === 0 ? [] : ['the kept connections on a standby']),
   ]
-  const isPossible = !mayEndEarly(scenario) || (scale === 1 && routing.length > 0)
+  const isPossible = !mayEndEarly(scenario) || moreJobs.length > 0 || (scale === 1 && routing.length > 0)
   const longer = isPossible && events * scale <= limitEvents(events) ? move(file.load(variant)) : null
   const result = simulateVariant(longer, events)
   const undecided = { duration, routing, happened: [], harm: null, repro: null }
   if (longer === null || result === null) return { ...undecided, outcome: 'skipped' }
-  const harm = findRepeatHarm(scenario, result) ?? findMissedLimitHarm(scenario, result.measurements, scale)
+  const share = moreJobs.length === 0 ? scale : result.measurements.counts().jobs / run.measurements.counts().jobs
+  const harm = findRepeatHarm(scenario, result) ?? findMissedLimitHarm(scenario, result.measurements, share)
   if (harm === null) {
     const held = scenario.expect.mustHappen.filter(({ metric, comparator, limit }) =>
       isWithinLimit(result.measurements.valueOfWhole(metric, COUNT), comparator, limit),
@@ -103,7 +119,7 @@ export function runLonger(
   }
   const hasCalmHarm = (one: Scenario): boolean => {
     const calm = simulateVariant({ ...one, faults: [], lag: { default: constantLag(micros(0)), links: [] } }, events)
-    const limits = calm && findMissedLimitHarm(scenario, calm.measurements, one === scenario ? 1 : scale)
+    const limits = calm && findMissedLimitHarm(scenario, calm.measurements, one === scenario ? 1 : share)
     return calm !== null && (findRepeatHarm(scenario, calm) !== null || (doubts.length > 0 && limits !== null))
   }
   if (hasCalmHarm(longer) && !hasCalmHarm(scenario)) return { ...undecided, outcome: 'spoiled' }

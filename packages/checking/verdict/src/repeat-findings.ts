@@ -103,7 +103,9 @@ export function judgeLongerRun(report: MeasuredRun, longer: LongerRun): readonly
     outcome === 'spoiled'
       ? `let the file's tokens and leases last ${time}. In so long a run, jobs now fail even without lag or faults.`
       : `let jobs run for longer${isLimited ? ', at a rate and without flows_max' : ''}: --set duration=${time}`
-  const text = `${byChance ?? `This run was too short to cover the stated lags${report.unlucky?.doubts.length ? ', faults and routes' : ' and faults'}.`} To judge ${subject}, ${advice}`
+  const open =
+    (report.unlucky?.doubts.length ?? 0) > 0 ? 'show how many jobs are unlucky' : 'cover the stated lags and faults'
+  const text = `${byChance ?? `This run was too short to ${open}.`} To judge ${subject}, ${advice}`
   return listFindings('not-tested', 'inconclusive', text)
 }
 
@@ -116,11 +118,14 @@ export function describeRepeats({
   longer,
   links,
 }: MeasuredRun): readonly string[] {
-  const faults = unmet.filter(({ kind }) => kind === 'repeated-fault')
+  const listKind = (wanted: ReportedCondition['kind']): readonly ReportedCondition[] =>
+    unmet.filter(({ kind }) => kind === wanted)
+  const [faults, outages] = [listKind('repeated-fault'), listKind('outage')]
+  const counted = [faults, outages].flatMap((list) => (list.length > 1 ? list : []))
   const names = [
-    ...(faults.length > 1
-      ? [...unmet.filter((one) => !faults.includes(one)).map(nameUnmet), count(faults.length, 'repeated fault')]
-      : unmet.map(nameUnmet)),
+    ...unmet.filter((one) => !counted.includes(one)).map(nameUnmet),
+    ...(faults.length > 1 ? [count(faults.length, 'repeated fault')] : []),
+    ...(outages.length > 1 ? [`${count(outages.length, 'outage')} during a job`] : []),
     ...(unlucky?.isComplete === true ? [UNLUCKY_JOBS] : []),
     ...(links === undefined ? [] : ['the same lag between the clusters']),
   ]

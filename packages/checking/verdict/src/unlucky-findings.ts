@@ -12,7 +12,7 @@ import type { UnluckyHarm } from './unlucky/try-plans.ts'
 
 export const UNLUCKY_JOBS = 'unlucky jobs'
 
-const INCOMPLETE = 'The repeats did not try all routes of the jobs, because they have too many.'
+const INCOMPLETE = 'The repeats could not try all routes of the jobs.'
 
 export const listUnluckyFindings = ({ scenario, unlucky }: MeasuredRun): readonly Finding[] =>
   unlucky?.harm == null

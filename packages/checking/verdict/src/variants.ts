@@ -1,8 +1,9 @@
 /** A variant is a run of the same file with other settings, which the user can repeat with `--set`. */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { writeLagSettings, type LagTrial, type Scenario, type Setting } from '@fourtwelve/scenario'
-import { startRun, type RepeatResult } from '@fourtwelve/scenario/simulated'
+import { evaluateRun, writeLagSettings, type LagTrial, type Scenario, type Setting } from '@fourtwelve/scenario'
+import { startRepeat, type RepeatResult } from '@fourtwelve/scenario/simulated'
+import type { MeasuredRun } from './run-report.ts'
 
 export interface RunVariant {
   readonly set: readonly Setting[]
@@ -34,12 +35,25 @@ interface SimulatedVariant extends RepeatResult {
 /** Returns null if the run exceeds its budget, or needs a feature that is not simulated. */
 export function simulateVariant(scenario: Scenario | null, firstEvents: number): SimulatedVariant | null {
   if (scenario === null) return null
-  const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
-  const started = startRun({ ...scenario, crypto: 'fake' }, { isLean, realCrypto: null })
+  const started = startRepeat(scenario)
   const { measurements, run } = started.runAtMost(limitEvents(firstEvents), () => false)
   if (run === null || measurements.unsupported().length > 0) return null
   return { measurements, run, events: started.simulation.events() }
 }
+
+/** Makes a variant the first run of further repeats. Its invariants are not checked. */
+export const measureVariant = (
+  scenario: Scenario,
+  { run, events }: Pick<SimulatedVariant, 'run' | 'events'>,
+): MeasuredRun => ({
+  scenario,
+  seed: scenario.seed,
+  runtime: 'simulation',
+  fingerprint: null,
+  events,
+  run,
+  evaluation: evaluateRun(scenario, run, [], false),
+})
 
 /** Appends settings, and drops the earlier ones for the same paths. */
 export const addSettings = (set: readonly Setting[], more: readonly Setting[]): readonly Setting[] => [

@@ -119,7 +119,7 @@ export class Measurements {
   /** Counts a finished attempt, and returns its marks. `inFlow` is omitted if the request belongs to a step. */
   attempt(client: string, attempt: Attempt, inFlow?: FlowPlace): readonly ResponseMark[] {
     const { request: sent, result, cause, began, ended } = attempt
-    if (inFlow !== undefined) for (const outage of this.outageRequests) recordAttempt(outage, attempt)
+    if (inFlow !== undefined) for (const outage of this.outageRequests) recordAttempt(outage, client, attempt)
     const marks =
       result.kind === 'reply' ? this.#marker.mark({ request: sent, ...result.value }, began, ended) : NO_MARKS
     const isStale = marks.includes('stale-read')

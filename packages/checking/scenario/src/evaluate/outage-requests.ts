@@ -1,6 +1,6 @@
-/** Records when jobs sent their requests around a single outage, and whether the outage has affected any of them. */
+/** Records when each client sent its requests around a single outage, and whether the outage has affected any. */
 
-import { seconds, type Micros } from '@fourtwelve/protocol'
+import { getOrCreate, seconds, type Micros } from '@fourtwelve/protocol'
 import type { FaultName } from '@fourtwelve/runtime-contract'
 import type { FaultRow, TimedFault } from '../model/scenario.ts'
 import type { Attempt } from '../requests/operation.ts'
@@ -19,26 +19,30 @@ const OUTAGES: ReadonlySet<FaultName> = new Set([
 /** An outage can affect requests for this long after its end, because a node needs time to recover. */
 export const RECOVERY: Micros = seconds(5)
 /** This many times are kept from before an outage, and as many from after its start. */
-const TIMES_MAX = 12
+export const OUTAGE_TIMES_MAX = 12
 
-export interface RequestsAtOutage {
-  readonly row: TimedFault
-  /** A job has met the outage if one of its attempts was lost, or got a server error. */
+export interface ClientAtOutage {
+  /** A client has met the outage if one of its attempts was lost, or got a server error. */
   isMet: boolean
   readonly before: number[]
   readonly after: number[]
 }
 
-export const watchOutages = (rows: readonly FaultRow[]): readonly RequestsAtOutage[] =>
-  rows.flatMap((row) =>
-    row.kind === 'once' && OUTAGES.has(row.fault.kind) ? [{ row, isMet: false, before: [], after: [] }] : [],
-  )
+export interface RequestsAtOutage {
+  readonly row: TimedFault
+  readonly clients: Map<string, ClientAtOutage>
+}
 
-export function recordAttempt(outage: RequestsAtOutage, { result, cause, began, ended }: Attempt): void {
-  const { row, before, after } = outage
+export const watchOutages = (rows: readonly FaultRow[]): readonly RequestsAtOutage[] =>
+  rows.flatMap((row) => (row.kind === 'once' && OUTAGES.has(row.fault.kind) ? [{ row, clients: new Map() }] : []))
+
+export function recordAttempt({ row, clients }: RequestsAtOutage, name: string, attempt: Attempt): void {
+  const { result, cause, began, ended } = attempt
+  const client = getOrCreate(clients, name, () => ({ isMet: false, before: [], after: [] }))
+  const { before, after } = client
   const hasFailed = result.kind === 'lost' || result.value.reply.status >= 500
-  outage.isMet ||= hasFailed && ended >= row.at && began <= row.at + (row.for ?? Infinity) + RECOVERY
+  client.isMet ||= hasFailed && ended >= row.at && began <= row.at + (row.for ?? Infinity) + RECOVERY
   if (cause !== 'first') return
-  if (began < row.at && before.push(began) > TIMES_MAX) before.shift()
-  if (began >= row.at && after.length < TIMES_MAX) after.push(began)
+  if (began < row.at && before.push(began) > OUTAGE_TIMES_MAX) before.shift()
+  if (began >= row.at && after.length < OUTAGE_TIMES_MAX) after.push(began)
 }

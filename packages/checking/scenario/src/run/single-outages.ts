@@ -1,25 +1,30 @@
 /** Plans the repeats that move a single outage onto a job, if it has come between two jobs. */
 
-import { formatDuration, micros } from '@fourtwelve/protocol'
-import { RECOVERY, type RequestsAtOutage } from '../evaluate/outage-requests.ts'
+import { formatDuration, micros, milliseconds } from '@fourtwelve/protocol'
+import { OUTAGE_TIMES_MAX, RECOVERY, type ClientAtOutage } from '../evaluate/outage-requests.ts'
 import type { Scenario, TimedFault } from '../model/scenario.ts'
 import { describeFault } from './describe-fault.ts'
 import type { Repeat, UnmetCondition } from './repeat.ts'
 import type { Timeline } from './run-timeline.ts'
 import type { ScenarioRun } from './scenario.ts'
 
-/** After its first repeat, an outage gets more only within this many events, which is enough if jobs are rare. */
+/** After a repeat for each client, an outage gets more only within this many events, which is enough for rare jobs. */
 const FURTHER_EVENTS_MAX = 15_000
+/** A client has met an outage at every stage of a job if all its recorded requests have followed within this time. */
+const DENSE_TIME = milliseconds(250)
 
 export const listSingleOutages = (
   scenario: Scenario,
   { measurements }: ScenarioRun,
   { end }: Timeline,
 ): readonly UnmetCondition[] =>
-  measurements.outageRequests.flatMap((outage): readonly UnmetCondition[] => {
-    const { row } = outage
+  measurements.outageRequests.flatMap(({ row, clients }): readonly UnmetCondition[] => {
     const hasCome = measurements.findInjection(row.fault)?.idle === null && row.at <= end
-    const moments = hasCome && !outage.isMet ? listMoments(scenario, outage) : []
+    const isSpared = ({ isMet, after }: ClientAtOutage): boolean =>
+      hasCome && !isMet && (after[OUTAGE_TIMES_MAX - 1] ?? Infinity) > row.at + DENSE_TIME
+    const lists = [...clients.values()].filter(isSpared).map((client) => listMoments(scenario, row, client))
+    const nearest = new Set(lists.flatMap((list) => list.slice(0, 1)))
+    const moments = [...new Set([...nearest, ...lists.flat()])]
     if (moments.length === 0) return []
     // The seed and the lags stay, so that the requests are sent at the same times as in the first run.
     const trial = { default: null, links: new Map(), seed: scenario.seed }
@@ -34,7 +39,7 @@ export const listSingleOutages = (
         name: `its fault \`${describeFault(row.fault, row.for)}\` during a job`,
         occurred: true,
         needed: null,
-        repeatsMin: 1,
+        repeatsMin: nearest.size,
         furtherEventsMax: FURTHER_EVENTS_MAX,
         plan: (nth) => repeats[nth] ?? null,
       },
@@ -42,7 +47,11 @@ export const listSingleOutages = (
   })
 
 /** Lists the times of requests, the nearest first. The outage keeps its order among the other single faults. */
-function listMoments({ faults, duration }: Scenario, { row, before, after }: RequestsAtOutage): readonly number[] {
+function listMoments(
+  { faults, duration }: Scenario,
+  row: TimedFault,
+  { before, after }: ClientAtOutage,
+): readonly number[] {
   const others = faults.filter((other): other is TimedFault => other.kind === 'once' && other !== row)
   const keepsOrder = (moment: number): boolean =>
     others.every(({ at, for: lasts }) =>

@@ -6,6 +6,7 @@ export { noteVaultWarning, runWorkload, startRun, type Listeners, type StartedRu
 export { checkRange } from './check-range.ts'
 export {
   countLoadEvents,
+  startRepeat,
   tryConditions,
   type ConditionOutcome,
   type RepeatHarm,

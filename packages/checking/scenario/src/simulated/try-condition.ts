@@ -60,6 +60,12 @@ const CHARACTERS_PER_EVENT = 16
 /** Returns what the start of a repeat costs, in events. */
 export const countLoadEvents = (scenario: Scenario): number => JSON.stringify(scenario).length / CHARACTERS_PER_EVENT
 
+/** A repeat records its requests only if a threshold on `write_outage` needs them. */
+export function startRepeat(scenario: Scenario, bootstrapCache?: BootstrapCache): StartedRun {
+  const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
+  return startRun({ ...scenario, crypto: 'fake' }, { isLean, bootstrapCache, realCrypto: null })
+}
+
 const TOO_LONG = 'Its repeats would take too long: send fewer jobs, or let the run itself last until it comes.'
 
 /** The repeats of all conditions spend one budget, which is counted in events. */
@@ -94,8 +100,7 @@ function tryCondition(condition: UnmetCondition, deps: RepeatDeps, budget: Budge
   const furtherMax = Math.min(budget.furtherMax, condition.furtherEventsMax ?? Infinity)
   let events = 0
   const simulate = (scenario: Scenario, limit: number = budget.left): RepeatResult => {
-    const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
-    const started = startRun({ ...scenario, crypto: 'fake' }, { isLean, bootstrapCache, realCrypto: null })
+    const started = startRepeat(scenario, bootstrapCache)
     const result = started.runAtMost(limit, () => false)
     events += started.simulation.events()
     budget.left -= started.simulation.events()

@@ -198,8 +198,12 @@ describe('a file that allows some failed jobs', () => {
     expect(await readText(text)).toMatch(/FAIL .* with the kept connections on a standby, the jobs missed/)
   })
 
-  test('is UNKNOWN if it can have too few jobs', async () => {
-    expect((await runJson(write(expecting({ failed_jobs: ['rate<5%'] }), { ...client, flows_max: 3 }))).code).toBe(2)
+  test.each([
+    ['rate<5%', { flows_max: 3 }, 3],
+    ['rate<20%', { flows_max: 3 }, 0],
+    ['rate<20%', { arrival: 'once' }, 2],
+  ])('with %s and only the few jobs of %j exits with %i', async (limit, few, code) => {
+    expect((await runJson(write(expecting({ failed_jobs: [limit] }), { ...client, ...few }))).code).toBe(code)
   })
 })
 
@@ -219,6 +223,22 @@ describe('a single outage between two jobs', () => {
       expect([result.code, (await runJson(text, '--set', `faults.0.at=${time}`)).code]).toEqual([2, 3])
     },
   )
+
+  test('is UNKNOWN although another client has met it', async () => {
+    const file = JSON.parse(crash({}))
+    const web = { ...file.clients[0], name: 'web', mitigation: 'go', retry: { max: 8 }, arrival: { rate: '1/s' } }
+    const result = await runJson(JSON.stringify({ ...file, clients: [web, ...file.clients] }))
+    expect([result.code, listFound(result, 'outage-between-jobs')]).toEqual([
+      2,
+      [expect.stringContaining('of ci failed')],
+    ])
+  })
+
+  test('lets `compare` say that a threshold is missed', async () => {
+    const text = JSON.stringify({ ...JSON.parse(crash({})), ...expecting({ job_time: ['max<1s'] }) })
+    const { out } = await runOn(text, 'compare', '--only', 'go-retry-5', '--jobs', '1')
+    expect(flatten(out)).toContain('job_time max<1s')
+  })
 
   test('fails `fuzz`', async () => {
     expect((await runOn(crash({}), 'fuzz', '--seeds', '1..1', '--jobs', '1')).code).toBe(1)

@@ -48,3 +48,15 @@ test.each(['1s', '0..1s'])('a failed job counts at a lag of %s, even if the file
   expect(check('none', { failed_jobs: ['count<=1'] }, lag)).toMatchObject({ harmsJobs: true, missed: [] })
   expect(check('none', { failed_jobs: ['count==0'] }, lag)).toMatchObject({ harmsJobs: true, missed: [{}] })
 })
+
+test('a file that is too large to run still gets its unlucky jobs', () => {
+  const flow = [
+    { post: 'auth/token/create', body: { policies: ['default'] }, save: { mine: 'auth.client_token' } },
+    { get: 'auth/token/lookup-self', token: 'mine' },
+  ]
+  // Round-robin lets the third attempt of every job reach the active node.
+  const clients = [{ name: 'job', arrival: { rate: '1000/s' }, mitigation: 'vault-ruby-retry', flow }]
+  const file = { topology: { standbys: 2 }, lag: '1s', duration: '1h', clients }
+  const { scenario } = parseScenario(JSON.stringify(file), { file: 'large' })
+  expect(chooseRunCheck(scenario, scenario)(parseMitigation('none')).harmsJobs).toBe(true)
+})
