@@ -11,14 +11,14 @@ const readTests = (ending: string) =>
     .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8').replaceAll(/^\s*(\/\/|\/?\*).*/gm, ''))
     .join('\n')
 
-test('every snippet is in a test that executes it or is labeled as not run, and CI runs all but five', () => {
+test('every snippet is in a test that executes it or is labeled as not run, and CI runs all but four', () => {
   const uses = [
     ...Object.entries(SNIPPETS).flatMap(([name, { tested }]) => (/not run/.test(tested) ? [] : `SNIPPETS.${name}\\b`)),
     ...Object.keys(writers).map((name) => `${name}\\(`),
   ]
   const slow = readTests('.slow.test.ts')
   const onlyLong = uses.filter((use) => !new RegExp(use).test(slow))
-  const names = ['ansibleRetry', 'javaRetry', 'rubyRetry', 'rubyRetry20', 'springProxy']
+  const names = ['ansibleRetry', 'rubyRetry', 'rubyRetry20', 'springProxy']
   expect(onlyLong.toSorted()).toEqual(names.map((name) => `SNIPPETS.${name}\\b`).toSorted())
   for (const use of onlyLong) expect(readTests('.long.test.ts')).toMatch(new RegExp(use))
 })

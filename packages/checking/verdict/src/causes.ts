@@ -14,9 +14,9 @@ function explain({ kind, client, statuses, took }: CountedCause): string {
   const errors = joinWords(statuses.map((status) => (status === 0 ? 'a lost connection' : `a ${status}`)))
   switch (kind) {
     case 'not-retried':
-      return `${client} does not retry ${errors}`
+      return `${client} does not retry ${errors}, so give it retries`
     case 'retries-ended':
-      return `${client} retries ${errors}, but its retries end after ${time}`
+      return `${client} retries ${errors}, but its retries end after ${time}, so let it retry for longer`
     case 'timed-out':
       return `${client} gives up at its timeout of ${time}`
     case 'missing-write':

@@ -123,10 +123,10 @@ export function describeRepeats({
   const [faults, outages] = [listKind('repeated-fault'), listKind('outage')]
   const counted = [faults, outages].flatMap((list) => (list.length > 1 ? list : []))
   const names = [
+    ...(unlucky?.isComplete === true ? [UNLUCKY_JOBS] : []),
     ...unmet.filter((one) => !counted.includes(one)).map(nameUnmet),
     ...(faults.length > 1 ? [count(faults.length, 'repeated fault')] : []),
     ...(outages.length > 1 ? [`${count(outages.length, 'outage')} during a job`] : []),
-    ...(unlucky?.isComplete === true ? [UNLUCKY_JOBS] : []),
     ...(links === undefined ? [] : ['the same lag between the clusters']),
   ]
   const limit = range?.doubt === null ? range.checkedUpTo : null

@@ -116,7 +116,9 @@ describe('an unlucky job', () => {
     expect(out).toMatch(
       /An unlucky job of ci.* n0 POST auth\/userpass\/login\/ci 200 .* n1 GET secret\/data\/app 412 .* n1 attempt 11 412/,
     )
-    expect(out).toMatch(/failed on n1, at a lag of 1s\. .* its retries end after 250ms\. To allow some/)
+    expect(out).toMatch(
+      /failed on n1, at a lag of 1s\. .* its retries end after 250ms, so let it retry for longer\. To allow some/,
+    )
   })
 
   test('is found after the first login, which a standby still forwards', async () => {
@@ -253,11 +255,11 @@ describe('a single outage between two jobs', () => {
 })
 
 test.each([
-  ['ci does not retry a 412', {}, {}],
-  ['ci retries a 412, but its retries end after 250ms', {}, SHORT_RETRIES],
+  ['ci does not retry a 412, so give it retries', {}, {}],
+  ['ci retries a 412, but its retries end after 250ms, so let it retry for longer', {}, SHORT_RETRIES],
   ['ci gives up at its timeout of 1m', { lag: '5m' }, { mitigation: 'go', retry: { max: 100 } }],
   [
-    'ci does not retry a lost connection',
+    'ci does not retry a lost connection, so give it retries',
     { lag: '0s', faults: [{ at: '0s', do: 'kill', target: 'n1', for: '1s' }] },
     { mitigation: 'vault-ruby-retry' },
   ],

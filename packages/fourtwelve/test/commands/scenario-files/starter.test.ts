@@ -9,7 +9,7 @@ const run = (...flags: string[]) =>
 test('the starter is short, and a failure fits one screen with its requests', async () => {
   expect(starter.split('\n').length).toBeLessThanOrEqual(40)
   const { code, out } = await run('--lag', '5s')
-  expect([code, out]).toEqual([3, expect.stringMatching(/GET secret\/data\/app +412[^]*\nFAIL .*\n$/)])
+  expect([code, out]).toEqual([3, expect.stringMatching(/GET secret\/data\/app +412[^]*\nFAIL .*\n(?: +\S.*\n)*$/)])
   expect(out.split('\n').length).toBeLessThanOrEqual(24)
   expect((await run('--lag', '5s', '--mitigation', 'new-token-forwarding')).code).toBe(0)
 })
