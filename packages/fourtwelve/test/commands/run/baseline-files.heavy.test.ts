@@ -89,10 +89,10 @@ test('a directory may have other YAML files, and scenarios that are not run', as
   const kept = { 'a.yaml': FAST, 'other.yaml': FAST }
   const run = checkOut({
     main: { ...kept, 'compose.yaml': 'clients: [a]' },
-    pr: { ...kept, 'new.yaml': SLOW, 'docs/a.md': '' },
+    pr: { ...kept, 'new.yaml': SLOW, 'notes/a.txt': '' },
   })
   expect((await run('pr', ['a.yaml', 'new.yaml', '--baseline', '../main'])).code).toBe(0)
-  for (const wrong of ['docs', '.']) expect((await run('pr', ['a.yaml', '--baseline', wrong])).code).toBe(2)
+  for (const wrong of ['notes', '.']) expect((await run('pr', ['a.yaml', '--baseline', wrong])).code).toBe(2)
 })
 
 const FILES = { 'a.yaml': FAST, 'b.yaml': `name: Déploiement\n${FAST}` }
