@@ -11,8 +11,8 @@ const VALUE_LENGTH_MAX = 32
  * may hold a secret.
  */
 const PUBLIC = {
-  file: 'name seed duration cooldown topology lag network disk server client balancing platform faults --mitigation',
-  client: 'arrival sessions flows_max cluster routing mitigation retry',
+  file: 'name dialect seed duration cooldown topology lag network disk server cores active_busy client balancing platform faults --mitigation',
+  client: 'arrival sessions flows_max cluster routing client mitigation retry',
   request: 'node cluster pause wait forward inconsistent wrap_ttl hand_over after',
 }
 

@@ -169,6 +169,11 @@ test('each scenario has its own trace, and a saved result has only its column', 
     expect([code, flatten(out)]).toEqual([3, expect.stringContaining('w_ms of lag.csv: changed')])
 })
 
+test('the note about edits names the program of a client', async () => {
+  const { out } = await compare(FAST, FAST.replace('name: app', '$&\n    client: hvac'), '--json')
+  expect(JSON.parse(out).baseline.edits).toEqual(['clients.app.client: unset to hvac'])
+})
+
 test('the note about edits shows no body, password or secret', async () => {
   const writeSecrets = (word: string): string =>
     writeJob(
@@ -181,6 +186,17 @@ steps: [{ put: secret/data/${word}, node: n0, body: { data: { ${word}: ${word} }
   const { baseline, findings } = JSON.parse(out)
   expect(baseline.edits).toEqual(expect.arrayContaining(['given.users: changed', 'clients.app.flow.0.body: changed']))
   expect(JSON.stringify([baseline, findings])).not.toContain('hunter')
+})
+
+test.each([
+  ['{ password: hunter2 ]', 'missing } for an earlier {'],
+  ['hunter2', 'given.users.ci: must be a mapping.'],
+  ['{ password: 271828 }', 'password: must be text: add quotes.'],
+])('the reason for a baseline with the user %s shows no password', async (user, reason) => {
+  const before = writeJob('60ms', `given: { users: { ci: ${user} } }`)
+  const { code, out, files } = await compare(before, FAST, '--markdown --junit a.xml')
+  expect([code, files.get('a.xml')]).toEqual([2, expect.stringContaining(reason)])
+  expect(`${out}${files.get('a.xml')}`).not.toMatch(/hunter2|271828/)
 })
 
 describe('a result of release 2.0.0', () => {
