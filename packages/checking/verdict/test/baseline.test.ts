@@ -81,6 +81,22 @@ test.each([
 })
 
 test.each([
+  [['app', 'new'], 0.6, {}, 'pass'],
+  [['app', 'new'], 1.1, {}, 'threshold-missed'],
+  [['app', 'new'], 0.6, { job_time_p50_ms: 0.1 }, 'threshold-missed'],
+  [['app'], 0.6, {}, 'threshold-missed'],
+])('only a new client may delay the others, and only by 1 ms (%#)', (clients, time, byFigure, verdict) => {
+  const writeSide = (names: readonly string[], ms: number) => ({
+    origin,
+    definition: null,
+    samples: new Map(names.map((name) => [name, { ...SAMPLE, ...writeTimes(() => ms) }])),
+  })
+  const options = { tolerances: { common: 0.1, byFigure } }
+  const { findings } = compareWithBaseline(writeSide(['app'], 0), writeSide(clients, time), options)
+  expect(decideResult(findings).verdict).toBe(verdict)
+})
+
+test.each([
   [SLOWER, SLOWER, 'WWW....', 'threshold-missed'],
   [SLOWER, {}, '???....', 'pass'],
   [SLOWER, SLOW_TAIL, '???....', 'inconclusive'],

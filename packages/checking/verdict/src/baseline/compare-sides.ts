@@ -24,6 +24,12 @@ const ADVICE = {
   saved: 'Save the baseline again, so that its scenario can be simulated with more jobs.',
 }
 
+/** A request may briefly wait for a write of a new client, which no percentage allows if it took no time before. */
+const NEW_CLIENT_SLACK_MS = 1
+
+const allowFor = (hasNewClient: boolean, tolerances: Tolerances): Tolerances =>
+  hasNewClient ? { ...tolerances, slackMs: NEW_CLIENT_SLACK_MS } : tolerances
+
 const isLive = ({ origin, samples }: Side<SavedSample>): boolean => origin.machine !== undefined && samples.size > 0
 
 export function compareWithBaseline(before: Side<SavedSample>, after: Side, options: SimulateOptions): Compared {
@@ -49,8 +55,10 @@ export function compareWithBaseline(before: Side<SavedSample>, after: Side, opti
       findings: [...listChangeFindings(comparison, advice), ...listFindings('simulated-instead', 'warning', warning)],
     }
   }
-  if (before.definition === null || after.definition === null)
-    return conclude(compareSaved(before, after, tolerances), [], ADVICE.saved)
+  if (before.definition === null || after.definition === null) {
+    const hasNewClient = after.samples.size > before.samples.size
+    return conclude(compareSaved(before, after, allowFor(hasNewClient, tolerances)), [], ADVICE.saved)
+  }
 
   const paired = pairClients(before.definition.scenario, after.definition.scenario)
   const { partners, doubtful } = paired
@@ -60,10 +68,11 @@ export function compareWithBaseline(before: Side<SavedSample>, after: Side, opti
     const { comparison, findings } = skipComparison(`No client has a partner in the baseline. ${rename}`)
     return { comparison, findings: [...findings, ...listEditFindings(edits)] }
   }
-  const simulated = compareSimulations(paired, after.definition, after, options)
+  const allowed = allowFor(listClientNames(after.definition.scenario).length > partners.size, tolerances)
+  const simulated = compareSimulations(paired, after.definition, after, { ...options, tolerances: allowed })
   const outcome =
     isLive(before) && isLive(after)
-      ? joinOutcomes(compareFigures(before, after, tolerances, partners), simulated)
+      ? joinOutcomes(compareFigures(before, after, allowed, partners), simulated)
       : simulated
   const { comparison, findings } = conclude(outcome, edits, ADVICE.simulated)
   const doubts = doubtful.map(

@@ -88,7 +88,7 @@ function selectSucceeded(before: SavedSample, after: Sample, percent: number): r
 export function compareSamples(
   before: SavedSample,
   after: Sample,
-  { common, byFigure }: Tolerances,
+  { common, byFigure, slackMs = 0 }: Tolerances,
   client: string | null,
 ): readonly FigureChange[] {
   const findTolerance = (figure: Figure, from: number): number =>
@@ -114,9 +114,9 @@ export function compareSamples(
     const invalid = (['before', 'after'] as const).filter((side) =>
       (side === 'before' ? before : after).invalid_percentiles.includes(percent),
     )
-    return [
-      invalid.length === 0 ? change : { ...change, outcome: tolerance === Infinity ? 'ok' : 'undecided', invalid },
-    ]
+    if (invalid.length > 0) return [{ ...change, outcome: tolerance === Infinity ? 'ok' : 'undecided', invalid }]
+    const rise = readTime(to, percent) - readTime(from, percent)
+    return acceptIf(byFigure[figure] === undefined && rise <= slackMs, [change])
   }
   const compareMean = (figure: Figure, total: Total, squares: Total = total): readonly FigureChange[] => {
     const earlier = before[total]

@@ -20,6 +20,8 @@ export type Figure = keyof typeof FIGURES
 export interface Tolerances {
   readonly common: number
   readonly byFigure: Readonly<Partial<Record<Figure, number>>>
+  /** A time without a tolerance of its own is accepted if it rises by at most this many milliseconds. */
+  readonly slackMs?: number
 }
 
 export interface FigureChange {
@@ -31,7 +33,7 @@ export interface FigureChange {
   readonly after: number | null
   /** `ok` means that the figure is within the tolerance, or better. */
   readonly outcome: 'ok' | 'undecided' | 'worse'
-  /** The figure is `ok` beyond its tolerance, because it is the cost of a gain or of a tolerated change. */
+  /** The figure is `ok` beyond its tolerance, because it is the cost of a gain, a new client or a tolerated change. */
   readonly is_accepted?: true
   /** The percentile falls on a failed job in both results, so the values are those of the jobs that succeeded. */
   readonly is_of_succeeded?: true
