@@ -37,7 +37,9 @@ test.skipIf(lacks('git', '--version')).each([
     git checkout -qb change && cp ../new.yaml deploy.yaml && ${commit}
     git clone -q --depth 1 --branch change "file://$PWD" ../checkout`)
   expect(prepared.status, prepared.stderr).toBe(0)
-  const { status, stderr } = runShell(`cd checkout\n${parse(WORKFLOW).steps.at(-1).run}`)
+  const { run, shell } = parse(WORKFLOW).steps.at(-1)
+  // GitHub Actions sets pipefail only for a step that names its shell.
+  const { status, stderr } = runShell(`${shell === 'bash' ? 'set -o pipefail' : ''}\ncd checkout\n${run}`)
   expect([status, stderr]).toEqual([code, expect.stringMatching(log)])
   expect(readFileSync(env.GITHUB_STEP_SUMMARY, 'utf8')).toContain('### deploy')
 })
