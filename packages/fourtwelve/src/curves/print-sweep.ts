@@ -1,29 +1,35 @@
-/** Prints the result of a sweep, for `sweep` and `merge`. */
+/** Decides the result of a sweep, prints it, and writes its page, for `sweep` and `merge`. */
 
 import { judgeFigures } from '@fourtwelve/comparison'
 import { listConclusions, listSweepGaps, sweepCsv, sweepMarkdown, sweepText, type SweepJson } from '@fourtwelve/report'
+import { sweepData } from '../page/sweep-data.ts'
+import { writeReport } from '../page/write-page.ts'
 import { exitCodeOf, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
 import { textStyle } from '../terminal/output.ts'
 import { say } from '../terminal/say.ts'
 import { sayUnknown } from '../terminal/say-unknown.ts'
 import { VERSION } from '../terminal/version.ts'
+import type { SweepRuns } from './sweep-runs.ts'
 
 export interface SweepOutput {
   readonly json?: true
   readonly csv?: true
   readonly markdown?: true
   readonly verbose?: true
+  readonly report?: string
 }
 
 /** A saved part has no verdict, because the verdict of a sweep follows from the rows of all parts. */
 export function printSweep(
   sweep: SweepJson,
-  { json, csv, markdown, verbose }: SweepOutput,
+  runs: SweepRuns,
+  { json, csv, markdown, verbose, report }: SweepOutput,
   io: Io,
   warnings: readonly string[] = [],
 ): ExitCode {
   const result = judgeFigures(sweep.why_invalid)
+  writeReport(report, io, () => sweepData(sweep, result, runs))
   const warn = (): void => warnings.forEach((warning) => io.stderr.write(`${warning}\n`))
   // The warnings follow valid figures, which are long enough to scroll them off the screen. UNKNOWN always comes last.
   if (result.verdict !== 'pass') warn()

@@ -1,6 +1,7 @@
 /** The report of `sweep --report` and `merge --report`. */
 
-import { formatValue, judgeFigures } from '@fourtwelve/comparison'
+import type { Result } from '@fourtwelve/checker'
+import { formatValue } from '@fourtwelve/comparison'
 import { ticksOf, type ComparedRow, type ComparisonData, type PointRun } from '@fourtwelve/page'
 import {
   getScale,
@@ -24,7 +25,7 @@ import {
 import { hasHandOver } from '@fourtwelve/scenario'
 import type { SweepRuns } from '../curves/sweep-runs.ts'
 
-export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
+export function sweepData(sweep: SweepJson, result: Result, runs: SweepRuns): ComparisonData {
   // The scenarios are sorted, so that the order of the shards does not change the page.
   const scenarios = Object.entries(runs.scenarios).toSorted(([a], [b]) => (a < b ? -1 : 1))
   const runAt = (point: SweepPoint, mitigation: string): PointRun | null => {
@@ -43,7 +44,7 @@ export function sweepData(sweep: SweepJson, runs: SweepRuns): ComparisonData {
     view: 'comparison',
     title: `sweep ${sweep.workload}`,
     seed: sweep.seed,
-    result: judgeFigures(sweep.why_invalid),
+    result,
     workload: jobText(sweep.workload),
     ...(answers === undefined
       ? { keptLags: describeKeptLags(sweep) }

@@ -1,4 +1,4 @@
-/** Judges a scenario file as `run` does, for a point of a sweep. It runs in a thread of the pool. */
+/** Judges a scenario file as `run` does, for a point of a sweep. */
 
 import type { Finding } from '@fourtwelve/checker'
 import {

@@ -1,14 +1,15 @@
 /** A pool of threads, each of which runs one workload at a time. */
 
 import { countRunsInRound, type JobTotals } from '@fourtwelve/comparison'
-import { sumBy } from '@fourtwelve/protocol'
-import type { Scenario } from '@fourtwelve/scenario'
+import { seconds, sumBy } from '@fourtwelve/protocol'
+import { findJobRate, type Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import { Tinypool } from 'tinypool'
+import { deliverSignals } from '../terminal/signals.ts'
 import { explainThreadError, isFullHeap } from './check-heap.ts'
 import { compileEagerly, limitInlining, YOUNG_MB } from './v8-settings.ts'
 import type { PointTask, PointVerdict } from './judge-point.ts'
-import { simulateWorkload, type PointResult, type WorkloadResult } from './workload-worker.ts'
+import { judgeTask, simulateWorkload, type PointResult, type WorkloadResult } from './workload-worker.ts'
 import { WORKLOAD_ENTRY } from './workload-entry.ts'
 
 export interface WorkloadRunner {
@@ -41,11 +42,7 @@ export function createWorkloadPool(threads: number): WorkloadPool {
     pool.run(task, { name }).catch((error: unknown) => Promise.reject(explainThreadError(error)))
   return {
     run: async (scenario) => unwrap((await call('simulateWorkload', scenario)) as WorkloadResult),
-    async judge(task) {
-      const result = (await call('judgeTask', task)) as PointResult
-      if ('invalid' in result) throw new UserError(result.invalid)
-      return result
-    },
+    judge: async (task) => unwrapVerdict((await call('judgeTask', task)) as PointResult),
     stop: () => pool.destroy().catch(ignoreFullHeap),
   }
 }
@@ -55,9 +52,14 @@ function unwrap(result: WorkloadResult): JobTotals {
   return result.totals
 }
 
+function unwrapVerdict(result: PointResult): PointVerdict {
+  if ('invalid' in result) throw new UserError(result.invalid)
+  return result
+}
+
 /**
- * A short comparison with up to this many jobs uses no threads, because each thread would take longer to load and
- * compile the simulation than to run the jobs.
+ * A short comparison or search with up to this many jobs uses no threads, because each thread would take longer to load
+ * and compile the simulation than to run the jobs.
  */
 const JOBS_IN_THIS_THREAD_MAX = 500
 
@@ -65,8 +67,27 @@ export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean 
   Math.max(runs, countRunsInRound(scenario)) * sumBy(scenario.clients, ({ flowsMax }) => flowsMax ?? Infinity) <=
   JOBS_IN_THIS_THREAD_MAX
 
-export function runInThisThread(): WorkloadRunner {
+/** A search gains little from threads after its first values, because each step of a bisection waits for the last. */
+export const isSearchTooShortForThreads = (firstPoints: readonly Scenario[]): boolean =>
+  sumBy(firstPoints, estimateJobs) <= JOBS_IN_THIS_THREAD_MAX
+
+/** A client with neither a rate nor `flows_max` counts as starting any number of jobs. */
+const estimateJobs = ({ clients, duration }: Scenario): number =>
+  sumBy(clients, (client) => {
+    const jobs = ((duration ?? 0) / seconds(1)) * findJobRate(client, clients)
+    return Math.min(client.flowsMax ?? Infinity, jobs > 0 ? jobs : Infinity)
+  })
+
+export function runInThisThread(): WorkloadPool {
   limitInlining('comparison')
   compileEagerly()
-  return { run: async (scenario) => unwrap(simulateWorkload(scenario)), stop: () => Promise.resolve() }
+  return {
+    run: async (scenario) => unwrap(simulateWorkload(scenario)),
+    async judge(task) {
+      // A Ctrl-C that has arrived while --save wrote its file takes effect here.
+      await deliverSignals()
+      return unwrapVerdict(await judgeTask(task))
+    },
+    stop: () => Promise.resolve(),
+  }
 }

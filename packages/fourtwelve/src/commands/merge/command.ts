@@ -11,8 +11,6 @@ import { printFileResult } from '../../fuzzing/file-text.ts'
 import { outOption } from '../../fuzzing/finding-file.ts'
 import { joinSeedRanges, SEED_RANGE_FORMAT, SEED_RANGE_VERSION } from '../../fuzzing/seed-range-json.ts'
 import { printSeedRange } from '../../fuzzing/print-seed-range.ts'
-import { sweepData } from '../../page/sweep-data.ts'
-import { writeReport } from '../../page/write-page.ts'
 import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
 import { hasKeptLinks, isOfOtherRelease, joinSweeps, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
 import { joinRuns, NO_RUNS } from '../../curves/sweep-runs.ts'
@@ -30,7 +28,6 @@ Exit codes: the same as for sweep or fuzz, and 4 if a part is missing or not fin
 
 interface MergeOptions extends SweepOutput {
   readonly out: string
-  readonly report?: string
   readonly junit?: string
   readonly strict?: true
 }
@@ -87,9 +84,7 @@ function mergeParts(
       checkSameMitigations(parts)
       checkSameLinks(parts)
       warnOfOtherReleases(parts, io)
-      const sweep = joinSweeps(parts)
-      writeReport(options.report, io, () => sweepData(sweep, joinRuns(parts.map(({ runs }) => runs ?? NO_RUNS))))
-      return printSweep(sweep, options, io)
+      return printSweep(joinSweeps(parts), joinRuns(parts.map(({ runs }) => runs ?? NO_RUNS)), options, io)
     }
     case 'fuzz-file': {
       const parts = parseAllParts(files, FILE_RESULT_FORMAT)

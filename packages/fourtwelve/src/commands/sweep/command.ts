@@ -16,13 +16,11 @@ import { count, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
-import { createWorkloadPool } from '../../runners/pool.ts'
+import { createWorkloadPool, isSearchTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
 import { checkGiven, listFlags, loadWorkload } from '../../inputs/workload.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
 import { saveOption, shardOption } from '../../shards/options.ts'
-import { sweepData } from '../../page/sweep-data.ts'
 import { unlessInterrupted } from '../../terminal/signals.ts'
-import { writeReport } from '../../page/write-page.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine } from '../../terminal/output.ts'
@@ -59,7 +57,6 @@ interface SweepOptions extends ComparedWorkloadOptions, SweepOutput {
   readonly jobs: number
   readonly shard?: Shard
   readonly save?: string
-  readonly report?: string
 }
 
 type Flags = Omit<SweepOptions, 'over'> & Partial<Pick<SweepOptions, 'over'>>
@@ -176,7 +173,12 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     io.stderr.write(
       `${save} keeps the points that an earlier release simulated: name a new file to get today's figures\n`,
     )
-  const pool = createWorkloadPool(jobs)
+  const isInThisThread =
+    judged !== null &&
+    isSearchTooShortForThreads(
+      mine.flatMap(({ at }) => firstValues.map((value) => judged.load({ ...at, [axis.name]: value }))),
+    )
+  const pool = isInThisThread ? runInThisThread() : createWorkloadPool(jobs)
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
   const line = startProgressLine(
     io,
@@ -185,7 +187,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   let visited: Visited
   try {
     visited = await unlessInterrupted(
-      io.watchSignals?.(),
+      isInThisThread ? undefined : io.watchSignals?.(),
       sweep({
         curves: mine,
         axis,
@@ -207,21 +209,20 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     line.end()
     await pool.stop()
   }
-  const result = sweepJson({ ...head, finished: true }, [...points, ...visited.places])
+  const finished = sweepJson({ ...head, finished: true }, [...points, ...visited.places])
   const commandAt = (at: Coordinates, mitigation: string): string => {
     if (judged !== null) return judged.writeCommand(at, mitigation)
     const flags = { ...optionsAt(at), only: applicable.filter(({ name }) => name === mitigation) }
     return workloadWords('compare', file, flags, ['--seed', String(scenario.seed), '--runs', '1'])
   }
-  const runs = sweepRuns(result.points, {
+  const runs = sweepRuns(finished.points, {
     coordinatesOf: visited.coordinatesOf,
     scenarioAt: (at) => scenarioAt({ ...origin, ...at }),
     commandAt,
   })
-  const part: SweepPart = shard === null ? result : { ...result, runs }
+  const part: SweepPart = shard === null ? finished : { ...finished, runs }
   saved.finish(part)
-  writeReport(options.report, io, () => sweepData(result, runs))
-  return printSweep(part, options, io, [...fileWarnings])
+  return printSweep(part, runs, options, io, [...fileWarnings])
 }
 
 function checkAxes(options: SweepOptions, hasPath: boolean): void {

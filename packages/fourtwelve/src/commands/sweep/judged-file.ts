@@ -44,13 +44,16 @@ export function openJudgedFile(
     const here = applyCoordinates(options, options.over, at)
     return [...(here.set ?? []), ...listFlags(here)]
   }
-  const load: JudgedFile['load'] = (at, warn) => {
+  const parse: JudgedFile['load'] = (at, warn) => {
     const { seed } = options
     const flags = { set: listSettings(at), ...(seed !== undefined && { seed }), acceptsOnlyInvariants: false }
     const loaded = loadRun(file, flags, readText, warn)
     if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
     return loaded.scenario
   }
+  const scenarios = new Map<string, Scenario>()
+  const load: JudgedFile['load'] = (at, warn) =>
+    warn === undefined ? getOrCreate(scenarios, JSON.stringify(listSettings(at)), () => parse(at)) : parse(at, warn)
   const describeRun = (at: Coordinates, mitigation: string) => ({
     file,
     set: listSettings(at),

@@ -39,6 +39,14 @@ it('finds a narrow window between the harm and a threshold', async () => {
   expect(text).toContain('At 169ms, the jobs miss job_time p(95)<300ms.')
 })
 
+it('gives a value the same row in a thread, which only a sweep with many jobs uses', async () => {
+  const listPoints = async (values: string): Promise<readonly unknown[]> =>
+    JSON.parse((await sweep(writeDeploy(RETRYING), `--over ${RETRIES}=${values} --set duration=7s --json`)).out).points
+  const few = await listPoints('5,6')
+  expect(few).toMatchObject(['threshold-missed', 'pass'].map((verdict) => ({ rows: [{ run: { verdict } }] })))
+  expect((await listPoints('3,4,5,6')).slice(2)).toEqual(few)
+})
+
 it('says why each value fails if none works', async () => {
   const { code, text } = await sweep(writeDeploy('', limitTime('200ms')), `--over ${PAUSE}=0s..2s`)
   expect(code).toBe(0)
