@@ -99,7 +99,9 @@ it('gives the same result in all formats, on several machines, and when it is co
 
   const answer = `With clients.deploy.routing=random, ${RETRIES} works from 6.`
   expect(whole.files.get('a.html')).toContain(`<p>${answer}`)
-  expect((await merge('--markdown')).out).toContain(`**${answer}`)
+  const markdown = (await merge('--markdown')).out
+  expect(markdown).toContain(`**${answer}`)
+  expect(markdown).toContain('The values that were run with clients.deploy.routing=random\n')
   const [head, ...lines] = (await merge('--csv')).out.trim().split('\r\n')
   expect(head).toMatch(`jobs_per_second,${RETRIES},clients.deploy.routing,mitigation,`)
   expect(lines[2]).toMatch(/^130,2,20,6,random,none,.*,pass,/)

@@ -3,7 +3,14 @@
 import { groupBy } from '@fourtwelve/protocol'
 import { count, joinWords } from '@fourtwelve/text'
 import type { RunSummary } from './summarize-run.ts'
-import { describeOtherValues, formatPosition, getScale, listOtherScales, type SweptAxes } from './sweep-axes.ts'
+import {
+  describeOtherValues,
+  formatPosition,
+  getScale,
+  listOtherScales,
+  type Place,
+  type SweptAxes,
+} from './sweep-axes.ts'
 import type { SweepAnswer, SweepCurve, SweepHead, SweepJson, SweepPoint, SweepRow, SweptValue } from './sweep-result.ts'
 
 export type JudgedPoint = SweepPoint & { readonly row: SweepRow; readonly run: RunSummary }
@@ -40,8 +47,13 @@ export const listWorkingSpans = (points: readonly JudgedPoint[]): readonly Span[
 export const isRange = ({ axis, axes = [] }: SweptAxes): boolean =>
   axes.some(({ name, is_range }) => name === axis && is_range)
 
-/** Names a curve by what tells it from the others, as in `batch, lag=1s`. The name of an only curve is empty. */
-export function nameJudgedCurve(head: SweepHead, { mitigation, points: [first] }: SweepCurve): string {
+export interface PlacedCurve {
+  readonly mitigation: string
+  readonly points: readonly Place[]
+}
+
+/** Names a curve by how it differs from the others, as in `batch, lag=1s`. A single curve has an empty name. */
+export function nameJudgedCurve(head: SweepHead, { mitigation, points: [first] }: PlacedCurve): string {
   const parts = [head.mitigations.join() === 'none' ? '' : mitigation, first ? describeOtherValues(head, first) : '']
   return parts.filter((part) => part !== '').join(', ')
 }
