@@ -230,6 +230,8 @@ function checkAxes(options: SweepOptions, hasPath: boolean): void {
   for (const { name, kind } of options.over) {
     if (flags.has(name))
       throw new UserError(`--${name.replace('_', '-')} and --over ${name}=... exclude each other: remove one`)
+    if (!isFlagName(name) && options.set?.some(([path]) => path === name) === true)
+      throw new UserError(`--set ${name}=... and --over ${name}=... exclude each other: remove one`)
     if (kind === 'text' && !hasPath)
       throw new UserError(
         `--over ${name} takes only fixed times, as in lag=10ms,1s, unless another --over varies a value of a file`,

@@ -14,6 +14,7 @@ it.each([
   ['--over dialect=vault,openbao --only new-token-forwarding', 'does not apply at dialect=openbao'],
   ['--over topology.standbys=1,2 --standbys 3', 'another flag replaces its values'],
   ['--over seed=1,2 --seed 3', '--seed and --over seed=... exclude each other'],
+  [`--over ${RETRIES}=0..50 --set ${RETRIES}=3`, `--set ${RETRIES}=... and --over ${RETRIES}=... exclude each other`],
   [`--over ${RETRIES}=0..50 --stalls 5s/1h`, 'state the stalls in the file'],
   ['--over lag=1s,raft', 'takes only fixed times'],
 ])('refuses %s before any work starts', async (flags, message) => {
