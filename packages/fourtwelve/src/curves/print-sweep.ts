@@ -2,7 +2,6 @@
 
 import { judgeFigures } from '@fourtwelve/comparison'
 import { listConclusions, listSweepGaps, sweepCsv, sweepMarkdown, sweepText, type SweepJson } from '@fourtwelve/report'
-import { sweepData } from '../page/sweep-data.ts'
 import { writeReport } from '../page/write-page.ts'
 import { exitCodeOf, type ExitCode } from '../terminal/exit-codes.ts'
 import type { Io } from '../terminal/io.ts'
@@ -10,6 +9,7 @@ import { textStyle } from '../terminal/output.ts'
 import { say } from '../terminal/say.ts'
 import { sayUnknown } from '../terminal/say-unknown.ts'
 import { VERSION } from '../terminal/version.ts'
+import { sweepData } from './sweep-data.ts'
 import type { SweepRuns } from './sweep-runs.ts'
 
 export interface SweepOutput {

@@ -23,7 +23,7 @@ import {
   type SweepPoint,
 } from '@fourtwelve/report'
 import { hasHandOver } from '@fourtwelve/scenario'
-import type { SweepRuns } from '../curves/sweep-runs.ts'
+import type { SweepRuns } from './sweep-runs.ts'
 
 export function sweepData(sweep: SweepJson, result: Result, runs: SweepRuns): ComparisonData {
   // The scenarios are sorted, so that the order of the shards does not change the page.
