@@ -86,25 +86,25 @@ export async function findPartners(
     ? { partners: new Map(files.map((file) => [normalizePath(file.path), only])), leftOver: [] }
     : pairFiles(files, earlier)
   const findPartner = (file: NewFile): Partner | undefined => partners.get(normalizePath(file.path))
-  const gone = leftOver
-    .filter(({ hasClients }) => hasClients)
-    .map((one) => one.path)
-    .toSorted()
+  const gone = leftOver.filter(({ hasClients }) => hasClients).toSorted((a, b) => (a.path < b.path ? -1 : 1))
   const hasPair = files.some((file) => file.hasClients && findPartner(file)?.hasClients === true)
   const skip = (why: string): Compared =>
     hasPair
       ? skipComparison(why, 'note')
-      : skipComparison(`${why} No other file was compared either, so check --baseline ${path}.`)
+      : skipComparison(
+          `${why} No other file was compared either, so run all your scenarios, or check --baseline ${path}.`,
+        )
   return files.map((file) => {
     const partner = findPartner(file)
     if (partner?.hasClients === true)
       return file.hasClients ? partner : skipComparison('The file has lost all its `clients`.')
     if (!file.hasClients) return skip('The file has no `clients`.')
     if (partner !== undefined) return skip('The earlier file has no `clients`.')
-    if (gone.length === 0) return skip(`The baseline has no ${file.path}.`)
+    const [first] = gone
+    if (first === undefined) return skip(`The baseline has no ${file.path}.`)
     const others = gone.length === 1 ? '' : ` and ${gone.length - 1} more`
     return skipComparison(
-      `The baseline has no ${file.path}, and nothing matches its ${gone[0]}${others}. If the file was renamed, give it the earlier \`name\`. Otherwise, add and remove files in separate changes.`,
+      `The baseline has no ${file.path}, and nothing matches its ${first.path}${others}. If the file was renamed, give it the earlier ${first.name === null ? '`name`' : `\`name: ${first.name}\``}. Otherwise, add and remove files in separate changes.`,
     )
   })
 }

@@ -17,7 +17,7 @@ export interface RunSummary {
   readonly lag: string
   readonly has_stalls: boolean
   readonly http_412_per_job: number
-  /** The share of the jobs' requests that a standby has forwarded. */
+  /** The share of the jobs with a forwarded request, as in `bench` and in a baseline. */
   readonly forwarded_share: number
 }
 
@@ -27,16 +27,15 @@ export function summarizeRun(report: RunReport): RunSummary {
   const { scenario, run, result } = report
   const count = (name: CountName): number =>
     sumBy(scenario.clients, ({ name: client }) => run.measurements.value({ name, client }, { kind: 'count' }))
-  const divide = (part: CountName, whole: CountName): number =>
-    Number((count(part) / Math.max(1, count(whole))).toPrecision(DIGITS))
+  const divide = (total: number): number => Number((total / Math.max(1, count('jobs'))).toPrecision(DIGITS))
   const lags = [scenario.lag.default, ...scenario.lag.links.map(({ lag }) => lag)]
   return {
     verdict: result.verdict,
     ...findObstacles(report),
     lag: describeWholeLag(scenario) + describeHighestLag(scenario),
     has_stalls: lags.some((lag) => lag.kind === 'sampled' && lag.spikes !== null),
-    http_412_per_job: divide('http_412', 'jobs'),
-    forwarded_share: divide('forwarded', 'requests'),
+    http_412_per_job: divide(count('http_412')),
+    forwarded_share: divide(run.measurements.jobLoad(null).forwardedJobs),
   }
 }
 
