@@ -16,10 +16,18 @@ export interface RunOrigin {
   readonly isChanged?: boolean
 }
 
-const BASELINE_CODES: ReadonlySet<string> = new Set(['worse-than-baseline', 'undecided-change', 'not-compared'])
+/** The run that the page draws does not show the cause of these findings, so its jobs may all have succeeded. */
+const CODES_FROM_ELSEWHERE: ReadonlySet<string> = new Set([
+  'harm-in-repeat',
+  'outage-between-jobs',
+  'link-without-lag',
+  'worse-than-baseline',
+  'undecided-change',
+  'not-compared',
+])
 
-const isDecidedByBaseline = ({ result: { verdict, findings } }: RunReport): boolean =>
-  findings.some(({ code, severity }) => severity === verdict && BASELINE_CODES.has(code))
+const isDecidedElsewhere = ({ result: { verdict, findings } }: RunReport): boolean =>
+  findings.some(({ code, severity }) => severity === verdict && CODES_FROM_ELSEWHERE.has(code))
 
 const describeSetup = ({ runtime, scenario: { duration } }: RunReport): string =>
   `This run was ${runtime === 'live' ? 'measured live' : 'simulated'}${duration === null ? '' : `, with jobs for ${formatDuration(duration)}`}.`
@@ -37,10 +45,8 @@ export function runData(report: RunReport, { file, recording, command, isChanged
     answer: report.result.verdict === 'pass' && !isChanged ? scenario.answer : null,
     seed,
     origin: describeOrigin(findOrigin(seed, runtime === 'live')),
-    ...(report.baseline && {
-      setup: describeSetup(report),
-      isDecidedByBaseline: isDecidedByBaseline(report),
-    }),
+    ...(report.baseline && { setup: describeSetup(report) }),
+    ...(isDecidedElsewhere(report) && { isDecidedElsewhere: true }),
     tables: tabulateChanges(report.baseline),
     ...resultData(report.result, describePass(report)),
     scenario: runtime === 'live' ? null : scenario,

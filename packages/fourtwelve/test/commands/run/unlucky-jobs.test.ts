@@ -166,6 +166,12 @@ describe('an unlucky job', () => {
     expect([result.counters.wrong_jobs, result.code]).toEqual([0, code])
   })
 
+  test('leads the page, whose own jobs have all succeeded', async () => {
+    const { code, files } = await runOn(write({}, SHORT_RETRIES), 'run', '--report', 'r.html')
+    const [, heading] = files.get('r.html').match(/<h1[^>]*>(.{0,400}?)<\/h1>/s)
+    expect([code, heading]).toEqual([3, expect.stringMatching(/FAIL.*This run was lucky/)])
+  })
+
   test('can miss a limit on the maximum', async () => {
     const text = write(expecting({ job_time: ['max<500ms'] }), { mitigation: 'go', routing: 'sticky', sessions: 1 })
     expect(await readText(text)).toContain('a job of ci on n1 missed job_time max<500ms.')

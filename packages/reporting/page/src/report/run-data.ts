@@ -19,8 +19,8 @@ export interface RunData {
   readonly origin?: string
   /** `setup` says whether the times are simulated, and for how long. */
   readonly setup?: string
-  /** Whether the comparison with a baseline has caused the verdict, so that the heading must give the `reason`. */
-  readonly isDecidedByBaseline?: boolean
+  /** Whether a repeat or a baseline has caused the verdict, so that the heading must give the `reason`. */
+  readonly isDecidedElsewhere?: boolean
   /** The tables compare the run with a baseline. */
   readonly tables?: readonly FigureTable[]
   /** The verdict is null for a run that was opened from a comparison, which checks no expectations. */

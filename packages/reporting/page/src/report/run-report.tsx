@@ -36,8 +36,8 @@ interface RunReportProps {
 }
 
 export function RunReportView({ state }: RunReportProps): JSX.Element {
-  const { title, seed, origin, verdict, reason, isDecidedByBaseline = false } = state.data
-  const word = isDecidedByBaseline && verdict === 'threshold-missed' ? 'fail' : verdict?.replace('-', ' ')
+  const { title, seed, origin, verdict, reason, isDecidedElsewhere = false } = state.data
+  const word = isDecidedElsewhere && verdict === 'threshold-missed' ? 'fail' : verdict?.replace('-', ' ')
   return (
     <>
       <Bar actions={<CopyLink />}>
@@ -46,7 +46,7 @@ export function RunReportView({ state }: RunReportProps): JSX.Element {
         {verdict === null ? null : (
           <span
             class={`outcome ${VERDICTS[verdict]}`}
-          >{`${state.isAsItRan.value ? '' : 'original run: '}${word}${isDecidedByBaseline ? '' : `: ${reason}`}`}</span>
+          >{`${state.isAsItRan.value ? '' : 'original run: '}${word}${isDecidedElsewhere ? '' : `: ${reason}`}`}</span>
         )}
       </Bar>
       <main>
@@ -58,7 +58,7 @@ export function RunReportView({ state }: RunReportProps): JSX.Element {
 
 export function RunDetails({ state }: RunReportProps): JSX.Element {
   const { question, answer, violation, command, setup, remarks = [], tables = [] } = state.data
-  const leadsWithBaseline = state.data.isDecidedByBaseline === true && state.isAsItRan.value
+  const leadsWithReason = state.data.isDecidedElsewhere === true && state.isAsItRan.value
   const figures = <FigureTables tables={state.isAsItRan.value ? tables : []} />
   const recording = state.recording.value
   const jobs = clientJobs(recording)
@@ -70,7 +70,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
     <>
       <header class="top">
         <div>
-          {leadsWithBaseline ? <BaselineSentence state={state} /> : <RunSentence state={state} />}
+          {leadsWithReason ? <ReasonSentence state={state} /> : <RunSentence state={state} />}
           {question === null ? null : (
             <p class="explanation">
               {question} {answer !== null && state.isAsItRan.value ? `The file says: ${answer}` : null}
@@ -99,9 +99,9 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
           {violation.text}
         </p>
       )}
-      {leadsWithBaseline ? figures : null}
+      {leadsWithReason ? figures : null}
       <Picture state={state} job={part?.job} />
-      {leadsWithBaseline ? null : figures}
+      {leadsWithReason ? null : figures}
       <div class="columns">
         <section>
           <h2>{isJob ? `What this job ${hasNames ? `of ${part?.job.client} ` : ''}did` : 'What happened'}</h2>
@@ -124,7 +124,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
   )
 }
 
-const BaselineSentence = ({ state: { data } }: RunReportProps): JSX.Element => (
+const ReasonSentence = ({ state: { data } }: RunReportProps): JSX.Element => (
   <h1 class="sentence short" aria-live="polite">
     <b class={VERDICTS[data.verdict ?? 'fail']}>{data.verdict === 'inconclusive' ? 'UNKNOWN' : 'FAIL'}</b> {data.reason}
   </h1>
