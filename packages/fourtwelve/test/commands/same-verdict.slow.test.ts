@@ -81,15 +81,16 @@ const FUZZ = '--seeds 1..1 --jobs 1 --out found'
 const BENCH = '--mitigation none --check'
 const GRADE = 'grade --standbys 1 --only new-token'
 const LOOK_UP = `const { VAULT_ADDR: address, VAULT_TOKEN: given } = process.env
-const request = { method: 'POST', headers: { 'X-Vault-Token': given }, body: '{"policies":["default"]}' }
-const created = await fetch(address + '/v1/auth/token/create', request)
-const token = (await created.json()).auth.client_token
-for (let left = Number(process.argv[1]); left > 0; left -= 1) {
-  const { ok } = await fetch(address + '/v1/auth/token/lookup-self', { headers: { 'X-Vault-Token': token } })
-  if (ok) process.exit(0)
-  await new Promise((resolve) => setTimeout(resolve, 250))
+async function send(path, token, more) {
+  for (let left = Number(process.argv[1]); left > 0; left -= 1) {
+    const response = await fetch(address + '/v1/auth/token/' + path, { headers: { 'X-Vault-Token': token }, ...more })
+    if (response.ok) return response.json()
+    await new Promise((resolve) => setTimeout(resolve, 250))
+  }
+  process.exit(1)
 }
-process.exit(1)`
+const { auth } = await send('create', given, { method: 'POST', body: '{"policies":["default"]}' })
+await send('lookup-self', auth.client_token)`
 const withAttempts = (attempts: number) => ['--', process.execPath, '--input-type=module', '-e', LOOK_UP, `${attempts}`]
 
 interface Inputs {

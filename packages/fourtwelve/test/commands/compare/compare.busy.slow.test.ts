@@ -19,9 +19,9 @@ const json = ({ code, out, err }: Ended): ComparisonJson => {
 function simulateOnce(): void {
   const run = Reflect.get(Tinypool.prototype, 'run')
   const results = new Map()
-  const spy = vi.spyOn(Tinypool.prototype, 'run').mockImplementation(async function (scenario) {
+  const spy = vi.spyOn(Tinypool.prototype, 'run').mockImplementation(async function (scenario, options) {
     const key = serialize(scenario).toString('latin1')
-    if (!results.has(key)) results.set(key, await run.call(this, scenario))
+    if (!results.has(key)) results.set(key, await run.call(this, scenario, options))
     return results.get(key)
   })
   onTestFinished(() => spy.mockRestore())
