@@ -83,7 +83,7 @@ const pattern = (printed: string): RegExp =>
 /** Returns the exit code that belongs to the printed verdict. `run` exits with 3 if it has missed a threshold. */
 function exitCodeOf(printed: string): number {
   if (!/^FAIL /m.test(printed)) return 0
-  return /The file expects|To allow some/.test(printed) ? 3 : 1
+  return /The\s+file\s+expects|To\s+allow\s+some/.test(printed) ? 3 : 1
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'fourtwelve-documentation-'))
