@@ -2,6 +2,7 @@
 
 export { addRepeats } from './add-repeats.ts'
 export type { RepeatedFile, RunVariant } from './variants.ts'
+export { judgeUnluckyJobs } from './unlucky-findings.ts'
 export { hasUnluckyJobs } from './unlucky/routes.ts'
 export type { UnluckyHarm } from './unlucky/try-plans.ts'
 export { chooseRunCheck } from './check-mitigation.ts'

@@ -8,16 +8,23 @@ import { joinWords } from '@fourtwelve/text'
 import { describeCause } from './causes.ts'
 import { ALLOW_JOBS } from './harm.ts'
 import type { MeasuredRun } from './run-report.ts'
-import type { UnluckyHarm } from './unlucky/try-plans.ts'
+import { tryUnluckyJobs, type UnluckyHarm } from './unlucky/try-plans.ts'
 
 export const UNLUCKY_JOBS = 'unlucky jobs'
 
 const INCOMPLETE = 'The repeats could not try all routes of the jobs.'
 
-export const listUnluckyFindings = ({ scenario, unlucky }: MeasuredRun): readonly Finding[] =>
+export const listUnluckyFindings = ({
+  scenario,
+  unlucky,
+}: Pick<MeasuredRun, 'scenario' | 'unlucky'>): readonly Finding[] =>
   unlucky?.harm == null
     ? listFindings('not-checked', 'note', unlucky?.isComplete === false ? INCOMPLETE : null)
     : listFindings('harm-in-repeat', 'threshold-missed', describeHarm(scenario, unlucky.harm))
+
+/** Judges the unlucky jobs of a file that is too large to run as a whole. */
+export const judgeUnluckyJobs = (scenario: Scenario): readonly Finding[] =>
+  listUnluckyFindings({ scenario, unlucky: tryUnluckyJobs(scenario, null, 0) })
 
 function describeHarm(scenario: Scenario, harm: UnluckyHarm): string {
   const { job, thresholds, cause } = harm

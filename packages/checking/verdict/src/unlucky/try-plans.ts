@@ -57,14 +57,16 @@ const RANDOM_MAX = { jobs: 200, seeds: 20 }
 
 interface Search {
   readonly file: Scenario
-  readonly first: Measurements
+  /** Without a first run, no limit on all jobs together is doubted. */
+  readonly first: Measurements | null
   readonly bootstrapCache: NonNullable<Listeners['bootstrapCache']>
   readonly loadEvents: number
   readonly doubts: Doubt[]
   eventsLeft: number
 }
 
-export function tryUnluckyJobs(file: Scenario, first: Measurements, firstEvents: number): UnluckyJobs {
+/** Without the measurements of a first run, only the few jobs with forced routes are simulated. */
+export function tryUnluckyJobs(file: Scenario, first: Measurements | null, firstEvents: number): UnluckyJobs {
   const search: Search = {
     file,
     first,
@@ -78,7 +80,7 @@ export function tryUnluckyJobs(file: Scenario, first: Measurements, firstEvents:
   const routed = tryPlans(listForcedPlans(file), search)
   const forced =
     routed.harm === null && routed.isComplete && isShared ? tryPlans(listCoincidentPlans(file), search) : routed
-  if (forced.harm !== null) return { ...forced, doubts }
+  if (forced.harm !== null || first === null) return { ...forced, doubts }
   const { factor, spare, spareIfShared } = RANDOM_EVENTS_MAX
   search.eventsLeft = factor * firstEvents + (isShared ? spareIfShared : spare)
   const jobsOfSeed = Math.min(...file.clients.map(({ name }) => Math.max(1, countJobs(first, name))))
@@ -210,7 +212,7 @@ const listDoubted = ({ file, first }: Search, measurements: Measurements): reado
       file.clients.some((client) => {
         const { name } = client
         const jobs = countJobs(measurements, name)
-        if (jobs === 0 || ![null, getWrittenName(client)].includes(metric.client)) return false
+        if (first === null || jobs === 0 || ![null, getWrittenName(client)].includes(metric.client)) return false
         const scale = aggregate.kind === 'count' ? countJobs(first, name) / jobs : 1
         return !isWithinLimit(scale * measurements.value({ ...metric, client: name }, aggregate), comparator, limit)
       }),

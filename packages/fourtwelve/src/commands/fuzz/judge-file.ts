@@ -2,8 +2,15 @@
 
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import type { Bounds } from '@fourtwelve/fuzzer'
-import { convertFlag, listPlannedFaults, type Scenario, type Setting } from '@fourtwelve/scenario'
-import { findRepeatCommand, hasUnluckyJobs, listSkippedChecks, listStepDownFindings } from '@fourtwelve/verdict'
+import { MICROS_PER_MS, MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
+import { convertFlag, findJobRate, listPlannedFaults, type Scenario, type Setting } from '@fourtwelve/scenario'
+import {
+  findRepeatCommand,
+  hasUnluckyJobs,
+  judgeUnluckyJobs,
+  listSkippedChecks,
+  listStepDownFindings,
+} from '@fourtwelve/verdict'
 import type { FileResult } from '../../fuzzing/file-result.ts'
 import { loadRun } from '../../inputs/load-run.ts'
 import { listOwnLags } from '../../inputs/own-lags.ts'
@@ -57,22 +64,37 @@ function repeatFile(
   const source = { ...file, options }
   const loaded = loadRun(file.file, options, file.readText)
   const scenario = 'scenario' in loaded ? file.mitigate(loaded.scenario) : null
-  if (scenario === null || !needsRepeats(scenario)) return { findings: [], command: null }
-  const report = simulateWithRepeats(scenario, source)
+  if (scenario === null || !(needsRepeats(scenario) || hasUnluckyJobs(scenario))) return { findings: [], command: null }
+  const isWhole = needsRepeats(scenario) || estimateJobs(scenario) <= WHOLE_RUN_JOBS_MAX
+  const report = isWhole ? simulateWithRepeats(scenario, source) : null
+  const found =
+    report === null ? judgeUnluckyJobs(scenario) : [...report.result.findings, ...checkLoggedReads(report, source)]
   // `fuzz` exits with 1 for all that it finds.
-  const findings = [...report.result.findings, ...checkLoggedReads(report, source)]
+  const findings = found
     .filter(({ code, severity }) => severity !== 'warning' && severity !== 'note' && !LEFT_TO_SEEDS.has(code))
     .map((one): Finding =>
       one.severity === 'threshold-missed' || one.code === 'outage-between-jobs' ? { ...one, severity: 'fail' } : one,
     )
-  const own = writeRunCommand(source, { set: options.set, seed: report.seed })
+  const own = writeRunCommand(source, { set: options.set, seed: scenario.seed })
   const isHarmful = findings.some(({ severity }) => severity === 'fail')
-  return { findings, command: isHarmful ? (findRepeatCommand(report) ?? own) : null }
+  return { findings, command: isHarmful ? ((report && findRepeatCommand(report)) ?? own) : null }
 }
+
+/** A larger file gets its unlucky jobs without a whole run, because --for could not stop that run. */
+const WHOLE_RUN_JOBS_MAX = 2_000
+
+const estimateJobs = ({ clients, duration }: Scenario): number =>
+  sumBy(clients, (client) => {
+    const { arrival, sessions, flowsMax } = client
+    const rate =
+      arrival.kind === 'closed'
+        ? ((sessions ?? 1) * MICROS_PER_SECOND) / Math.max(arrival.think, MICROS_PER_MS)
+        : findJobRate(client, clients)
+    return Math.min(flowsMax ?? Infinity, (rate * (duration ?? 0)) / MICROS_PER_SECOND)
+  })
 
 const needsRepeats = (scenario: Scenario): boolean =>
   listPlannedFaults(scenario).length > 0 ||
-  hasUnluckyJobs(scenario) ||
   scenario.clients.some(({ observed }) => observed !== undefined && observed.oldReads + observed.missingReads > 0) ||
   [scenario.lag.default, ...scenario.lag.links.map(({ lag }) => lag)].some(
     (model) => model.kind === 'sampled' && (model.spikes !== null || model.distribution.dist === 'trace'),

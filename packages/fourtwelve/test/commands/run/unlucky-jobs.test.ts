@@ -172,6 +172,11 @@ describe('an unlucky job', () => {
     expect([code, heading]).toEqual([3, expect.stringMatching(/FAIL.*This run was lucky/)])
   })
 
+  test('fails `fuzz` in a file that is too large to run', async () => {
+    const { code, out } = await runOn(write({ duration: '240h' }, SHORT_RETRIES), 'fuzz', '--for', '1ms', '--jobs', '1')
+    expect([code, flatten(out)]).toEqual([1, expect.stringContaining('a job of ci failed on n1')])
+  })
+
   test('can miss a limit on the maximum', async () => {
     const text = write(expecting({ job_time: ['max<500ms'] }), { mitigation: 'go', routing: 'sticky', sessions: 1 })
     expect(await readText(text)).toContain('a job of ci on n1 missed job_time max<500ms.')
