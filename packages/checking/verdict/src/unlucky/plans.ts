@@ -78,7 +78,9 @@ const createControl = (scenario: Scenario): Scenario =>
  */
 export function* listForcedPlans(file: Scenario): Generator<Plan> {
   const depths = file.clients.map((client) => listChain(client, file.clients).length)
-  const routes = file.clients.map(listAllRoutes)
+  // The active node of a secondary lags too, and harms a job that no standby has delayed.
+  const onActive = file.topology.length > 1 ? [ON_ACTIVE] : []
+  const routes = file.clients.map((client) => [...new Set([...listAllRoutes(client), ...onActive])])
   const quickJobs = listQuickJobs(file)
   const bases = [null, ...listSpikeStarts(file)].map((spikeStart) => fixDelays(prepare(file, spikeStart))[0])
   const places = bases.flatMap((base) => listDistinctStandbys(base).map((standby) => ({ base, standby })))

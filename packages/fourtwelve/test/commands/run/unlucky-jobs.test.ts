@@ -177,6 +177,15 @@ describe('an unlucky job', () => {
     expect([code, flatten(out)]).toEqual([1, expect.stringContaining('a job of ci failed on n1')])
   })
 
+  test('can stay on the active node of a secondary', async () => {
+    // The primary has the user's first login, which the secondary lacks.
+    const client = { mitigation: 'go', arrival: { rate: '5/s' }, flow: [LOGIN, READ] }
+    const clients = ['east', 'west'].map((cluster) => ({ ...client, name: cluster, cluster }))
+    const text = write({ ...TWO_CLUSTERS, duration: '10s', clients })
+    const { code, unlucky_job } = await runJson(text, '--lag', '100ms')
+    expect([code, unlucky_job.requests.map(({ node }) => node)]).toEqual([3, ['west/n0', 'west/n0']])
+  })
+
   test('can miss a limit on the maximum', async () => {
     const text = write(expecting({ job_time: ['max<500ms'] }), { mitigation: 'go', routing: 'sticky', sessions: 1 })
     expect(await readText(text)).toContain('a job of ci on n1 missed job_time max<500ms.')
