@@ -10,6 +10,7 @@ export {
   explainInvalidFile,
   listFileTables,
   summarizeFileJobs,
+  type FileJobs,
   type FileRow,
 } from './forwarding/file-jobs.ts'
 export {

@@ -1,10 +1,8 @@
 /** Decides the result of `bench FILE`, from the findings of the run behind each row. */
 
-import type { FileRow } from '@fourtwelve/benchmark'
 import { decideResult, listFindings, type Finding, type Result } from '@fourtwelve/checker'
 import { isSuccessStatus } from '@fourtwelve/protocol'
 import { isCountName, listThresholds, listUnmet, NOTHING_EXPECTED, type Scenario } from '@fourtwelve/scenario'
-import { count } from '@fourtwelve/text'
 import { joinUnmet, listRunFindings, type LiveReport } from '@fourtwelve/verdict'
 import type { RunSource } from '../../inputs/repeated-file.ts'
 import { completeRun } from '../../runners/complete-run.ts'
@@ -56,20 +54,3 @@ export function listStepErrors({ run }: LiveReport, severity: Finding['severity'
     step === undefined ? null : `Step ${step.step} failed: see \`fourtwelve run\`.`,
   )
 }
-
-/** Returns a name for the run behind a row, which differs from those of the other runs in `rows`. */
-export const labelRun = ({ name, lagLabel, standbys }: FileRow, rows: readonly FileRow[]): string =>
-  `${name} at ${lagLabel}${rows.some((row) => row.standbys !== standbys) ? ` with ${count(standbys, 'standby')}` : ''}`
-
-/** Lists the findings of all checked rows. Each begins with the name of its row, unless it is only a note. */
-export const listRowFindings = (rows: readonly FileRow[]): readonly Finding[] =>
-  listRuns(rows).flatMap((row) =>
-    (row.check?.findings ?? []).map((one) =>
-      one.severity === 'note' ? one : { ...one, text: `${labelRun(row, rows)}: ${one.text}` },
-    ),
-  )
-
-/** The rows of all clients in a run share one check. */
-export const listRuns = (rows: readonly FileRow[]): readonly FileRow[] => [
-  ...new Map(rows.map((row) => [row.check, row])).values(),
-]

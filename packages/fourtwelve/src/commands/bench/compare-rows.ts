@@ -1,18 +1,14 @@
 /** Compares the runs of `bench FILE` with a baseline. */
 
-import type { Finding } from '@fourtwelve/checker'
 import { sumBy } from '@fourtwelve/protocol'
 import { describeLagPlan } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import {
   haveSameJobs,
-  isCompared,
   skipComparison,
   takeSamples,
-  type BaselineComparison,
   type Compared,
-  type FigureChange,
   type Origin,
   type Samples,
   type Side,
@@ -119,29 +115,4 @@ export function compareRow(
   const before = earlierSamples === null || 'comparison' in earlier ? earlier : { ...earlier, samples: earlierSamples }
   const after = { ...measured, definition: createDefinition(row.scenario, plan.source, row.flags) }
   return compareSides(before, after, { tolerances: readTolerances(flags) }, io)
-}
-
-/** Each finding begins with the name of its run, unless all of several runs have it or it is about the file. */
-export const listChangeFindings = (runs: readonly (Compared & { readonly label: string })[]): readonly Finding[] =>
-  runs.flatMap(({ label, findings }) =>
-    findings.map((one) => {
-      const isCommon = runs.every((run) => run.findings.some(({ text }) => text === one.text))
-      const isOfFile = one.code === 'scenario-changed' || (isCommon && (runs.length > 1 || one.code === 'not-compared'))
-      return isOfFile ? one : { ...one, text: `${label}: ${one.text}` }
-    }),
-  )
-
-/** Keeps the changes of one client, for its row of `--by-client`. */
-export function selectClient(
-  comparison: BaselineComparison | undefined,
-  client: string | null,
-): BaselineComparison | undefined {
-  if (client === null || !isCompared(comparison)) return comparison
-  const { changes, simulated_changes: simulated } = comparison
-  const isOwn = (change: FigureChange): boolean => change.client === client || change.client === null
-  return {
-    ...comparison,
-    changes: changes.filter(isOwn),
-    ...(simulated && { simulated_changes: simulated.filter(isOwn) }),
-  }
 }

@@ -1,6 +1,5 @@
 /** Runs one row of a file on a live cluster, and turns the run into figures. */
 
-import type { FileRow } from '@fourtwelve/benchmark'
 import { formatDuration, micros, MICROS_PER_MS, MICROS_PER_SECOND, parseDuration, sumBy } from '@fourtwelve/protocol'
 import { describeLagPlan, explainVerdict } from '@fourtwelve/report'
 import {
@@ -9,27 +8,16 @@ import {
   takeSample,
   takeSamples,
   type LiveReport,
-  type Sample,
-  type Samples,
   type Side,
 } from '@fourtwelve/verdict'
 import { describeLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
 import { getWrittenName, type CountName, type Warn } from '@fourtwelve/scenario'
-import type { SourceFlags } from '../../baselines/source.ts'
 import { P99, runLive, type LiveRun } from '../../runners/live-run.ts'
 import { checkRun } from './check-rows.ts'
 import { countTraffic, type Traffic } from './count-traffic.ts'
 import type { BenchFlags } from './outcome.ts'
 import { listLagModels, type PlannedRow } from './plan-rows.ts'
-
-export interface MeasuredRow extends FileRow {
-  readonly sample: Sample
-  /** Only `--json` and `--baseline` need a simulation. */
-  readonly simulated: Sample | null
-  /** These are the samples of each client of the row's run. */
-  readonly samples: Samples
-  readonly flags: SourceFlags
-}
+import type { MeasuredRow } from './summarize-rows.ts'
 
 /** Returns one row for all clients, or with `--by-client` a row for each. */
 export async function measureRow(

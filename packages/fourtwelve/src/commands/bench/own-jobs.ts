@@ -1,14 +1,6 @@
 /** Measures the jobs of a file on live clusters, one row at a time. */
 
-import {
-  drawFileJobs,
-  explainInvalidFile,
-  listFileRows,
-  listFileTables,
-  summarizeFileJobs,
-} from '@fourtwelve/benchmark'
 import { dialectOf, formatDuration, micros, seconds, sumBy, wholeSeconds } from '@fourtwelve/protocol'
-import { describeBaselinePass, formatChanges, tabulateChanges } from '@fourtwelve/report'
 import {
   assessRange,
   findUnmetByAny,
@@ -18,46 +10,26 @@ import {
   type Scenario,
   type Unmet,
 } from '@fourtwelve/scenario'
-import {
-  count,
-  countOutOf,
-  formatVerdict,
-  PLAIN,
-  shellQuote,
-  showControlCharacters,
-  type Screen,
-  type TextStyle,
-} from '@fourtwelve/text'
-import { join } from 'node:path'
-import {
-  describeNotApplied,
-  isCompared,
-  warnOfUnmet,
-  type Compared,
-  type LiveReport,
-  type Samples,
-} from '@fourtwelve/verdict'
-import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
-import { BASELINE_FORMAT, listClientSamples } from '../../baselines/source.ts'
+import { count, shellQuote } from '@fourtwelve/text'
+import { describeNotApplied, warnOfUnmet, type Compared, type LiveReport, type Samples } from '@fourtwelve/verdict'
+import { listFindings, type Finding } from '@fourtwelve/checker'
+import { BASELINE_FORMAT } from '../../baselines/source.ts'
 import { listBaselineFlags } from '../../inputs/baseline.ts'
 import { checkLiveTime } from '../../runners/live-run.ts'
 import { warmUp } from '../../runners/warm-up.ts'
 import type { Io } from '../../terminal/io.ts'
 import { findOrigin } from '../../terminal/origin.ts'
-import { textStyle } from '../../terminal/output.ts'
-import { compareRow, listChangeFindings, measureEarlier, planBaselines, selectClient } from './compare-rows.ts'
-import { labelLag, measureRow, type MeasuredRow } from './measure-row.ts'
+import { compareRow, measureEarlier, planBaselines } from './compare-rows.ts'
+import { labelLag, measureRow } from './measure-row.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { listSettings, planRows, type Plan } from './plan-rows.ts'
-import { labelRun, listRowFindings, listRuns, listStepErrors } from './check-rows.ts'
-import { formatOutcome } from './print-outcome.ts'
+import { listStepErrors } from './check-rows.ts'
+import { summarizeRows, type MeasuredRow } from './summarize-rows.ts'
 
 /** The mitigations share this time for the warm-up. */
 const WARM_UP_TIME = seconds(5)
 /** A row takes about this long beyond its duration, to start its cluster, end its last jobs and check its history. */
 const ROW_OVERHEAD = seconds(1.5)
-/** A single run shows all its figures if they fit into this many lines, and else those that may be worse. */
-const CHANGE_LINES_MAX = 10
 
 export async function benchOwnJobs(
   file: string,
@@ -74,7 +46,24 @@ export async function benchOwnJobs(
   const rows: MeasuredRow[] = []
   const findings = [...plan.findings]
   let unmet: readonly Unmet[] = []
-  const summarize = (): Outcome => summarizeRows(file, flags, { ...plan, findings, unmet, comparisons }, rows, io)
+  const summarize = (): Outcome => ({
+    ...summarizeRows(
+      {
+        jobs: { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows },
+        origin,
+        comparisons,
+        findings,
+        remarks: listOmissions(scenario, unmet),
+        notApplicable: plan.notApplicable,
+        command: formatCommand(file, flags, plan),
+        hints: listHints(file, flags, rows),
+      },
+      flags,
+      io,
+    ),
+    saved: { baseline_format: BASELINE_FORMAT, scenario: scenario.name, source: plan.source },
+    unmet,
+  })
   if (plan.rows.length === 0) return summarize()
   const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
   const runs = plan.rows.length + baselines.filter(({ toMeasure }) => toMeasure !== null).length
@@ -145,113 +134,17 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
     .join(' ')
 }
 
-function summarizeRows(
-  file: string,
-  flags: BenchFlags,
-  plan: Plan & { readonly unmet: readonly Unmet[]; readonly comparisons: ReadonlyMap<Samples, Compared> },
-  rows: readonly MeasuredRow[],
-  io: Io,
-): Outcome {
-  const { scenario, notApplicable, unmet, comparisons } = plan
-  const jobs = { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows }
-  const whyInvalid = explainInvalidFile(jobs)
-  const isVerbose = flags.verbose === true
-  const origin = findOrigin(scenario.seed, true)
-  // The rows of all clients in a run share their samples, and one comparison.
-  const compared = [...new Map(rows.map((row) => [row.samples, row])).values()].flatMap((row) => {
-    const one = comparisons.get(row.samples)
-    return one === undefined ? [] : [{ ...one, label: labelRun(row, rows) }]
-  })
-  const hasCompared = rows.some(
-    ({ sample, samples }) => sample.valid && isCompared(comparisons.get(samples)?.comparison),
-  )
-  const runs = listRuns(rows).length
-  const passed = [
-    ...(flags.check ? [`${countOutOf(runs, runs, 'run')} did no harm that the file does not allow.`] : []),
-    ...describeBaselinePass(compared.map(({ comparison }) => comparison)),
-  ].join(' ')
-  const summarize = (style: TextStyle): Screen => {
-    const screen = summarizeFileJobs(jobs, style, isVerbose)
-    const results = [
-      ...screen.results,
-      ...compared.map(({ comparison, label }) =>
-        formatChanges(comparison, style, {
-          label,
-          room: isVerbose ? Infinity : compared.length === 1 ? CHANGE_LINES_MAX : 0,
-        }),
-      ),
-    ]
-    return { ...screen, results, ...(passed !== '' && { verdict: formatVerdict('pass', passed, style) }) }
-  }
-  const plain = summarize(PLAIN)
-  const findings = [
-    ...plan.findings,
-    ...listFindings('delayed-jobs', 'warning', plain.warnings ?? []),
-    ...(flags.check === true ? listRowFindings(rows) : listPlainFindings(scenario, whyInvalid, unmet, hasCompared)),
-    ...listChangeFindings(compared),
-  ]
-  const result = decideResult([...new Map(findings.map((one) => [one.text, one])).values()], flags.strict)
-  const command = formatCommand(file, flags, plan)
-  const chart = join(flags.out, 'jobs.svg')
-  const svg = drawFileJobs(jobs)
-  const files = {
-    [join(flags.out, 'jobs.txt')]: showControlCharacters(
-      `${command}\n\n${formatOutcome({ screen: plain, result }, PLAIN)}`,
-    ),
-    [chart]: svg,
-  }
+/** Returns the command that shows why jobs fail, if they fail in every row. */
+function listHints(file: string, flags: BenchFlags, rows: readonly MeasuredRow[]): readonly string[] {
   const lag = flags.lags === undefined ? '' : ` --lag ${Math.max(...flags.lags)}ms`
   const input = formatInput(file, flags, flags.standbys?.at(-1)) + lag
-  const shown = summarize(textStyle(io.stdout, io.env))
-  const hints = rows.every(({ failed }) => failed > 0) ? [`to see why jobs fail: npx fourtwelve run ${input}`] : []
-  const subject = [...shown.subject, `The chart is in ${chart}.`]
-  return {
-    screen: {
-      ...shown,
-      ...(rows.length === 0
-        ? { subject: [] }
-        : { subject, hints: flags.check && result.verdict === 'pass' ? [] : hints }),
-    },
-    shared: {
-      ...plain,
-      tables: [
-        ...listFileTables(jobs, isVerbose),
-        ...compared.flatMap(({ comparison, label }) => tabulateChanges(comparison, label)),
-      ],
-    },
-    chart: rows.length === 0 ? null : svg,
-    origin,
-    result,
-    rows: listFileRows(jobs),
-    samples: rows.map((row) => ({
-      sample: row.sample,
-      simulated_sample: row.simulated,
-      client_samples: listClientSamples(row.samples),
-      flags: row.flags,
-      baseline: selectClient(comparisons.get(row.samples)?.comparison, row.client),
-    })),
-    saved: { baseline_format: BASELINE_FORMAT, scenario: scenario.name, source: plan.source },
-    whyInvalid,
-    notApplicable,
-    unmet,
-    command,
-    files: rows.length === 0 ? {} : files,
-  }
+  return rows.every(({ failed }) => failed > 0) ? [`to see why jobs fail: npx fourtwelve run ${input}`] : []
 }
 
-/**
- * Without `--check`, `bench` only measures, so only figures that are not valid prevent a pass. A comparison with a
- * baseline needs only one valid row, because noise must not fail a pull request.
- */
-function listPlainFindings(
-  scenario: Scenario,
-  whyInvalid: string | undefined,
-  unmet: readonly Unmet[],
-  hasCompared: boolean,
-): readonly Finding[] {
+/** Says what the runs have left out of the file. With `--check`, the result of each row says so instead. */
+function listOmissions(scenario: Scenario, unmet: readonly Unmet[]): readonly Finding[] {
   const keys = unmet.flatMap(({ kind, name }) => (kind === 'setting' ? name : []))
   return [
-    ...listFindings('not-valid', hasCompared ? 'warning' : 'inconclusive', whyInvalid ?? null),
     ...listFindings(
       'not-tested',
       'warning',
