@@ -6,8 +6,10 @@
 import { constantLag, FAULT_NAMES, faultSpec, oneCluster, type FaultName } from '@fourtwelve/runtime-contract'
 import { DEFAULT_SERVER_CONFIG, micros, type HistoryRecord } from '@fourtwelve/protocol'
 import { parseScenario } from '@fourtwelve/scenario'
+import { judgeRun } from '@fourtwelve/verdict'
 import { simulateScenario } from 'fourtwelve/commands'
 import { expect, test } from 'vitest'
+import { completeRun } from '../../packages/fourtwelve/dist/runners/complete-run.js'
 import { runLive } from '../../packages/fourtwelve/dist/runners/live-run.js'
 import { runCase } from '../../packages/runtimes/contract/test/conformance.ts'
 import { FAULT_EFFECTS } from '../../packages/runtimes/contract/test/fault-effects.ts'
@@ -46,13 +48,16 @@ const file = {
   expect: { must_happen: ['faults_skipped == 0', 'ok >= 10'], thresholds: { failed_jobs: ['rate<=1'] } },
 }
 
-const parsed = parseScenario(JSON.stringify(file), { file: 'every-fault.yaml' })
+const text = JSON.stringify(file)
+const source = { file: 'every-fault.yaml', options: { set: [] }, readText: () => ({ text }), mitigate: (same) => same }
+const parsed = parseScenario(text, { file: source.file })
 if ('problems' in parsed) throw new Error(JSON.stringify(parsed.problems))
 const { scenario } = parsed
 
 test.concurrent.each([
   ['simulation', (observe: Observe) => simulateScenario(scenario, { observe, realCrypto: null })],
-  ['live', (observe: Observe) => runLive(scenario, { observe })],
+  // On a busy machine, a fault can fall between two jobs. The simulation of `run --live` then tests that fault.
+  ['live', async (observe: Observe) => judgeRun(completeRun(await runLive(scenario, { observe }), source))],
 ])('%s injects every fault, and recovers', async (_, run) => {
   const injected = new Set<string>()
   const report = await run((record) => {
@@ -61,7 +66,7 @@ test.concurrent.each([
   // Each fault that ends another one comes when that one is already over. A busy machine may fall behind the jobs.
   const [, ...reasons] = explainVerdict(report)
   expect(
-    reasons.filter((text) => !/`(?:release|heal|resume) .* had no effect|^This machine did not keep up/.test(text)),
+    reasons.filter((line) => !/`(?:release|heal|resume) .* had no effect|^This machine did not keep up/.test(line)),
   ).toEqual([])
   expect([...injected].toSorted()).toEqual([...FAULT_NAMES].toSorted())
 })
