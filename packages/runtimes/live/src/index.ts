@@ -5,7 +5,7 @@
 
 export { DataDirError } from './setup/cluster-dir.ts'
 export { startLiveCluster } from './live-cluster.ts'
-export type { LiveCluster } from './live-operations.ts'
+export type { ClusterCopy, LiveCluster } from './live-operations.ts'
 export { NotReplacedError, type Replacement } from './replacement-errors.ts'
 export { CLUSTER_FAULTS, type ClusterFaultName, type NodeFault } from './node/node-faults.ts'
 export type { LagNote } from './node/lag-notes.ts'

@@ -313,7 +313,10 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
       }),
     restart: (id, faults = []) => operations.run(() => restart(id, faults)),
     reset: () => operations.run(async () => replaceGroups(await pauseFor(nodes, prepareReset))),
-    snapshot: () => threads.untilCommitted(primary().nodes).then(snapshot),
+    async snapshot() {
+      await threads.untilCommitted(primary().nodes)
+      return { identity: primary().identity, pairs: await snapshot() }
+    },
     async requireRoomFor(pairs, reason) {
       operations.requireRunning()
       if (folder === null) return
@@ -326,7 +329,8 @@ export async function startLiveCluster(options: LiveOptions): Promise<LiveCluste
         if (backup === null) await threads.untilCommitted(primary().nodes)
         const createLog = async (): Promise<NewLog> => {
           const last = await threads.mostCommitted(primary().nodes)
-          return renumberGroup(primary(), { ...last, reason, pairs: backup ?? (await snapshot()) }, options, clock)
+          const { identity, pairs } = backup ?? { identity: primary().identity, pairs: await snapshot() }
+          return renumberGroup({ ...primary(), identity }, { ...last, reason, pairs }, options, clock)
         }
         await replaceLog(reason, createLog, faultsOf)
       }),

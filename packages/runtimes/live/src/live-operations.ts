@@ -12,9 +12,16 @@ import type {
 import type { Adoption } from './node/adoptions.ts'
 import type { LiveStatus, NodeCommand } from './node/node-commands.ts'
 import type { Replacement } from './replacement-errors.ts'
+import type { ClusterIdentity } from './setup/node-setup.ts'
 import type { Clock } from './machine/wall-clock.ts'
 
 export type FaultsOf = (node: NodeId) => readonly NodeCommand[]
+
+/** Holds the id and the keys of a cluster, and its committed state as encoded key-value pairs. */
+export interface ClusterCopy {
+  readonly identity: ClusterIdentity
+  readonly pairs: Uint8Array
+}
 
 export interface LiveCluster {
   /** The id of the first cluster. */
@@ -68,19 +75,19 @@ export interface LiveCluster {
    * the new cluster when it is restarted.
    */
   reset(): Promise<void>
-  /** Returns the committed state of the first cluster as encoded key-value pairs. */
-  snapshot(): Promise<Uint8Array>
+  /** Returns a copy of the first cluster. */
+  snapshot(): Promise<ClusterCopy>
   /**
    * Throws NotReplacedError if the disk has no room to restore `pairs`, or to promote the committed state if `pairs` is
    * null. Call this before `renumber` and `adopt`, which throw the same error if they fail before changing any data.
    */
   requireRoomFor(pairs: Uint8Array | null, reason: Replacement): Promise<void>
   /**
-   * Starts a new log on all nodes of the first cluster, from `backup` or else from the committed state. The keys stay,
-   * so earlier tokens may be accepted. Stopped nodes are started, as in `reset`. Each node executes its faults before
-   * it is linked to the others.
+   * Starts a new log on all nodes of the first cluster, from `backup` or else from the committed state. The keys are
+   * those of that source, so its tokens may be accepted. A cluster without secondaries can take another's backup.
+   * Stopped nodes are started, as in `reset`. Each node executes its faults before it is linked to the others.
    */
-  renumber(backup: Uint8Array | null, reason: Replacement, faultsOf?: FaultsOf): Promise<void>
+  renumber(backup: ClusterCopy | null, reason: Replacement, faultsOf?: FaultsOf): Promise<void>
   /**
    * Gives all nodes and `cluster.json` the id, keys and data of a foreign snapshot. A crash leaves either the old
    * cluster or the new one. All nodes start sealed, including those that were stopped.

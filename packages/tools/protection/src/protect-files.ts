@@ -6,7 +6,7 @@
  * - A file is copied to the disk before any command starts, or else before the first wrapped call that can write it.
  * - A copy that was made at a call replaces only content that our calls of Terraform have left.
  * - A wrapped call whose changes could not be undone does not run.
- * - No content is replaced without a copy and a message.
+ * - No content is replaced without a copy and a message, except a token of the temporary cluster between two runs.
  */
 
 import { UserError } from '@fourtwelve/text'
@@ -135,8 +135,8 @@ class Protection {
 
   /**
    * Marks the start of the main command, also if there was no setup. Returns a function that undoes what our commands
-   * have done to the Terraform state since then. `variables` are those that the setup passes to the main command.
-   * They have an undefined VAULT_TOKEN if the main command gets no token.
+   * have done to the Terraform state and the token file since then. `variables` are those that the setup passes to the
+   * main command. They have an undefined VAULT_TOKEN if the main command gets no token.
    */
   endSetup(variables: Environment = {}): () => void {
     const { current, users, ours } = this.#files
@@ -161,8 +161,9 @@ class Protection {
       for (const path of this.#examine())
         if (!ours.has(path)) setEntry(afterSetup, path, current.get(path))
         else if (isSame(afterSetup.get(path), earlier.get(path))) setEntry(afterSetup, path, users.get(path))
-      const failures = this.#replacer.replace(listChanges(afterSetup, current).filter(isOurState), afterSetup)
-      for (const [path, reason] of failures)
+      this.#home.removeToken()
+      const changed = listChanges(afterSetup, current).filter((path) => ours.has(path) && !this.#agentFiles.has(path))
+      for (const [path, reason] of this.#replacer.replace(changed, afterSetup, this.#tokenFiles))
         throw new UserError(`${showPath(path)} cannot be reset for the next run: ${reason}`)
       this.#expect(this.#plan.parsedCalls.main, variables)
     }

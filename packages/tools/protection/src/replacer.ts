@@ -1,5 +1,5 @@
 /**
- * Overwrites and deletes the user's files. All restoring goes through this class, so every replaced content has a copy.
+ * Overwrites and deletes the user's files. All restoring goes through this class, so replaced content has a copy.
  */
 
 import { UserError } from '@fourtwelve/text'
@@ -37,13 +37,21 @@ export class Replacer {
     for (const path of paths) this.#copyFile(path)
   }
 
-  /** Gives each path its content in `target`. Returns the reason for each path that could not be replaced. */
-  replace(paths: readonly string[], target: FileSnapshot): ReadonlyMap<string, string> {
+  /**
+   * Gives each path its content in `target`. The paths in `worthless` get no copy. Returns the reason for each path
+   * that could not be replaced.
+   */
+  replace(
+    paths: readonly string[],
+    target: FileSnapshot,
+    worthless: readonly string[] = [],
+  ): ReadonlyMap<string, string> {
     const failures = new Map<string, string>()
     if (paths.length > 0) this.#folders += 1
     waitForLocks(paths)
     for (const path of paths) {
       try {
+        if (!worthless.includes(path)) this.#copyFile(path)
         this.#replaceFile(path, target.get(path))
       } catch (error) {
         failures.set(path, describeError(error))
@@ -53,7 +61,6 @@ export class Replacer {
   }
 
   #replaceFile(path: string, target: SavedEntry | undefined): void {
-    this.#copyFile(path)
     if (isLocked(path)) throw new UserError('another process has locked it')
     const found = readEntry(path)
     // A file already has its target content if it was restored through a symbolic link.

@@ -3,7 +3,7 @@
  * is not set. Every other entry is a link to the real one, and the real token file is never touched.
  */
 
-import { cpSync, lstatSync, mkdirSync, readlinkSync, renameSync, symlinkSync } from 'node:fs'
+import { cpSync, lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { isSame, listNames, readEntry, type FileSnapshot } from './file-snapshot.ts'
 import { findHome, locateCopy } from './saved-copies.ts'
@@ -34,6 +34,11 @@ export class SubstituteHome {
     mkdirSync(this.#substitute, { recursive: true, mode: 0o700 })
     for (const name of listEntries(home)) symlinkSync(join(home, name), join(this.#substitute, name))
     return { HOME: this.#substitute }
+  }
+
+  /** Removes the token that a command has stored in the substitute. */
+  removeToken(): void {
+    rmSync(join(this.#substitute, TOKEN_FILE), { force: true })
   }
 
   /**

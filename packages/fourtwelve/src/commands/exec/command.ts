@@ -5,11 +5,9 @@ import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { prepareThreads } from '@fourtwelve/live/spare-threads'
 import { chooseDefaultBalancer, WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
 import type { Command } from 'commander'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { CommandContext } from '../../terminal/command.ts'
 import { addClusterOptions } from '../../cluster/cluster-options.ts'
-import type { ServeFlags } from '../../cluster/options.ts'
+import { listTestFlags, type ServeFlags } from '../../cluster/options.ts'
 import { planServe } from '../../cluster/plan.ts'
 
 const HELP = `
@@ -74,16 +72,7 @@ export function addExecCommand(program: Command, { io, finish }: CommandContext)
         words: readonly [string, ...string[]],
         { require412, setup, allowRemoteState, ...given }: ExecFlags & CommandFlags,
       ) => {
-        const flags: ServeFlags = {
-          ...given,
-          isForTests: true,
-          port: 0,
-          host: '127.0.0.1',
-          readyFile: join(tmpdir(), `fourtwelve-ready-${process.pid}.json`),
-          debugHeaders: true,
-          history: true,
-        }
-        const asked = await planServe(flags, io)
+        const asked = await planServe({ ...given, ...listTestFlags() }, io)
         const balancer = asked.listening.balancer ?? chooseDefaultBalancer(asked.served)
         const plan = { ...asked, listening: { ...asked.listening, balancer } }
         const protection = await planProtection({ setup, main: [words] }, allowRemoteState === true, io.env)

@@ -58,7 +58,9 @@ export function runWithCluster(
         const setup =
           setupCommand === undefined
             ? undefined
-            : await (await import('./set-up.ts')).setUp(setupCommand, running, env, io, signal, countRequests)
+            : await (
+                await import('../../user-command/set-up.ts')
+              ).setUp(setupCommand, running, env, io, signal, countRequests)
         if (setup === null) return codeOfSignal(await signal)
         try {
           files.endSetup(setup?.variables)

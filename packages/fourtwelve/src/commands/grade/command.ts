@@ -4,7 +4,6 @@ import { planProtection } from '@fourtwelve/protection/plan'
 import { PROGRAM_NAMES } from '@fourtwelve/client'
 import { nodesOfTopology } from '@fourtwelve/runtime-contract'
 import { prepareThreads } from '@fourtwelve/live/spare-threads'
-import { MICROS_PER_MS, parseDuration } from '@fourtwelve/protocol'
 import { TRIAL_NAMES, TRIALS, type TrialName } from '@fourtwelve/report'
 import { closestMatch } from '@fourtwelve/scenario'
 import { WORKER_ENTRY } from '@fourtwelve/test-cluster/preflight'
@@ -17,8 +16,9 @@ import type { CommandContext } from '../../terminal/command.ts'
 import { STRICT_HELP } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { readInteger } from '../../terminal/read-integer.ts'
+import { readCommand, readTimeout, TIMEOUT_DEFAULT } from '../../user-command/options.ts'
 import type { WithServer } from './grade-server.ts'
-import { planGrade, POSITIONS_DEFAULT, TIMEOUT_DEFAULT, type GradeFlags } from './plan.ts'
+import { planGrade, POSITIONS_DEFAULT, type GradeFlags } from './plan.ts'
 
 const HELP = `
 Examples:
@@ -49,7 +49,6 @@ Exit codes: 0 pass, 1 a trial fails, 2 the client fails without faults, is not r
 `
 
 const CLIENTS = ['node', ...PROGRAM_NAMES]
-const TIMEOUT_HOURS_MAX = 24
 const POSITIONS_MAX = 100
 
 export function addGradeCommand(program: Command, { io, finish }: CommandContext): void {
@@ -145,22 +144,9 @@ function readSkipped(text: string, before: readonly TrialName[] = []): readonly 
   return names
 }
 
-/** Returns milliseconds. A number without a unit is in seconds. */
-function readTimeout(text: string): number {
-  const ms = Math.round((parseDuration(/^[\d.]+$/.test(text) ? `${text}s` : text) ?? 0) / MICROS_PER_MS)
-  if (ms > 0 && ms <= TIMEOUT_HOURS_MAX * 3_600_000) return ms
-  throw new InvalidArgumentError(`Use a time such as 30s or 5m, up to ${TIMEOUT_HOURS_MAX}h.`)
-}
-
 const readPositions = (text: string): number => readInteger(text, { min: 1, max: POSITIONS_MAX, form: /^[1-9]\d*$/ })
 
 function readIgnoredField(text: string, before: readonly string[] = []): readonly string[] {
   if (text.trim() !== '') return [...before, text]
   throw new InvalidArgumentError('Give the name of a field, such as attempts, or a path.')
-}
-
-/** An empty command, as from an unset variable, would always succeed. */
-function readCommand(text: string): string {
-  if (text.trim() !== '') return text
-  throw new InvalidArgumentError('Give a shell command, in quotes.')
 }

@@ -4,9 +4,9 @@
  */
 
 import type { GradeReport } from '@fourtwelve/report'
-import type { ServeConfig } from '@fourtwelve/scenario'
 import { tryJson } from '@fourtwelve/text'
-import { createMask, listSecrets } from './mask-secrets.ts'
+import { createMask, listSecrets } from '../../user-command/mask-secrets.ts'
+import { listNamedSecrets, listUnnamedSecrets, type SecretSources } from '../../user-command/secret-sources.ts'
 import { joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
 
 /**
@@ -50,23 +50,13 @@ function listWholeValues(shown: string, outputs: readonly string[]): readonly st
   return [start, ...rests.map((rest) => start + (/^\S*/.exec(rest)?.[0] ?? ''))]
 }
 
-interface SecretSources {
-  readonly given: ServeConfig['given']
-  /** The variables that the user's `--setup` command has written to the file `$FOURTWELVE_ENV`. */
-  readonly variables: Readonly<Record<string, string>>
-  readonly env: Readonly<Record<string, string | undefined>>
-}
-
-/** The shell's variable PWD is a directory, although its name looks like that of a password. */
-const listNamed = ({ given, variables, env }: SecretSources): unknown => [given, variables, { ...env, PWD: undefined }]
-
 /** Masks the message of an error, which can quote the output of the setup. */
 export const maskMessage = (
   message: string,
   words: readonly string[],
   flags: GradeFlags,
   sources: SecretSources,
-): string => createMask(listRepeatWords(words, flags, ['baseline']), listNamed(sources)).maskText(message)
+): string => createMask(listRepeatWords(words, flags, ['baseline']), listNamedSecrets(sources)).maskText(message)
 
 /** Returns the report with its secrets masked. */
 export function maskReport(
@@ -75,20 +65,13 @@ export function maskReport(
   flags: GradeFlags,
   sources: SecretSources,
 ): GradeReport {
-  const { given, variables } = sources
   const command = listRepeatWords(words, flags, ['baseline'])
-  const named = listNamed(sources)
+  const named = listNamedSecrets(sources)
   const { maskWords, maskText } = createMask(command, named)
-  // Any variable from the setup and any field of a stored secret may be sensitive, whatever its name. These values are
-  // masked only in the command's output, because one of them may also be a mount name that the rest of the report must
-  // show.
-  const unnamed = listSecrets([variables, given.secrets.map(({ fields }) => fields)], () => true).map((secret) => ({
-    secret,
-  }))
   const shown = report.trials.flatMap(({ differences }) => differences.flatMap(({ text }) => text.match(QUOTED) ?? []))
   const outputs = report.trials.map(({ output }) => output)
   const stored = shown.flatMap((literal) => listWholeValues(unquote(literal), outputs)).map((secret) => ({ secret }))
-  const outputMask = createMask(command, [named, unnamed, stored])
+  const outputMask = createMask(command, [named, listUnnamedSecrets(sources), stored])
   // The outputs are masked first, so that the mask knows their secrets when it gets a single line of one of them.
   const maskedOutputs = outputs.map(outputMask.maskText)
   return {

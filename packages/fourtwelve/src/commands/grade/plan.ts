@@ -4,9 +4,7 @@ import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import type { GradedClient, TrialName } from '@fourtwelve/report'
 import { convertFlag } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import type { ServeFlags } from '../../cluster/options.ts'
+import { listTestFlags, RESTORE_SETTING, type ServeFlags } from '../../cluster/options.ts'
 import { planServe, type ServePlan } from '../../cluster/plan.ts'
 import type { Io } from '../../terminal/io.ts'
 
@@ -40,14 +38,6 @@ export interface GradeFlags extends Pick<
 }
 
 export const POSITIONS_DEFAULT = 20
-export const TIMEOUT_MS_DEFAULT = 60_000
-export const TIMEOUT_DEFAULT: string = `${TIMEOUT_MS_DEFAULT / 1000}s`
-
-/**
- * A restore must start a new epoch. A reset restores a backup with a shorter log, so the tokens from `--setup` would
- * otherwise get a 412.
- */
-const RESTORE_SETTING = ['switches.epoch_on_restore', 'incremented'] as const
 
 /** Throws UserError for a flag or a file that cannot be used. */
 export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
@@ -73,12 +63,7 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
       rootToken,
       lag: '0s',
       storage: 'memory',
-      isForTests: true,
-      port: 0,
-      host: '127.0.0.1',
-      readyFile: join(tmpdir(), `fourtwelve-ready-${process.pid}.json`),
-      debugHeaders: true,
-      history: true,
+      ...listTestFlags(),
     },
     io,
   )

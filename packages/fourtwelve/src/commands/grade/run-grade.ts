@@ -21,9 +21,10 @@ import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
 import { say } from '../../terminal/say.ts'
+import { TIMEOUT_MS_DEFAULT } from '../../user-command/options.ts'
 import type { WithServer } from './grade-server.ts'
 import { dropUnshownOutput, maskMessage, maskReport } from './mask-report.ts'
-import { POSITIONS_DEFAULT, TIMEOUT_MS_DEFAULT, joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
+import { POSITIONS_DEFAULT, joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
 
 type Words = readonly [file: string, ...rest: string[]]
 

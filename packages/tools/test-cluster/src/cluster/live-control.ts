@@ -31,6 +31,7 @@ import {
 import {
   CLUSTER_FAULTS,
   NotReplacedError,
+  type ClusterCopy,
   type ClusterFaultName,
   type LiveCluster,
   type LiveStatus,
@@ -67,7 +68,7 @@ const isClusterFault = (fault: Fault): fault is FaultOf<ClusterFaultName> =>
 export function createLiveControl(options: LiveControlOptions): ClusterControl {
   const { cluster, dialect, history } = options
   let active = new ActiveFaults(cluster.nodes)
-  let backup: Uint8Array | null = null
+  let backup: ClusterCopy | null = null
 
   /** Returns the nodes whose threads inject the fault. For a link, these are the nodes at its receiving end. */
   const nodesOf = (fault: NodeFault): readonly NodeId[] =>
@@ -159,12 +160,12 @@ export function createLiveControl(options: LiveControlOptions): ClusterControl {
     }
   }
 
-  const renumber = async (copy: Uint8Array | null, why: Replacement): Promise<void> => {
+  const renumber = async (copy: ClusterCopy | null, why: Replacement): Promise<void> => {
     const primary = cluster.nodes.filter((node) => clusterOf(node) === cluster.clusters[0]?.name)
     const isInPrimary = (link: LinkId): boolean =>
       connectedNodes(link, cluster.nodes).every((pair) => pair.every((node) => primary.includes(node)))
     const cuts = active.all().filter((fault) => fault.kind === 'cut' && isInPrimary(fault.link))
-    await replaceData(copy, why, cuts, () => cluster.renumber(copy, why, afterRestart))
+    await replaceData(copy?.pairs ?? null, why, cuts, () => cluster.renumber(copy, why, afterRestart))
     // A restore or promotion ends some faults. Remove them from the list now, because starting a node can throw.
     active.add({ kind: why })
     await startStoppedNodes(primary)

@@ -1,12 +1,12 @@
 /**
- * Runs the command of `exec --setup`. Like the `given` data of a scenario, the setup is not affected by lag: it talks
- * to the active node, and the user's main command starts after the standbys have caught up.
+ * Runs the command of `--setup` for `exec` and `bench`. Like the `given` data of a scenario, the setup is not affected
+ * by lag: it talks to the active node, and the user's main command starts after the standbys have caught up.
  */
 
 import { IDLE_SETUP_WARNING, runSetup, type Setup } from '@fourtwelve/grader'
 import { testControl, type RunningCluster } from '@fourtwelve/test-cluster'
-import type { Io } from '../../terminal/io.ts'
-import { say } from '../../terminal/say.ts'
+import type { Io } from '../terminal/io.ts'
+import { say } from '../terminal/say.ts'
 
 const CATCH_UP_MINUTES_MAX = 5
 /** How long to wait for the standbys to catch up before printing a message that explains the wait. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { createMask } from '../../../dist/commands/grade/mask-secrets.js'
+import { createMask } from '../../dist/user-command/mask-secrets.js'
 
 const GIVEN = { users: { ci: { password: 'pw' } }, requests: [{ body: { secret_id: 'from-given', role_id: 'app' } }] }
 const mask = (words: readonly string[]) => createMask(words, GIVEN).maskWords(words)
