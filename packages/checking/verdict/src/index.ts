@@ -22,6 +22,7 @@ export type { LiveReport, MeasuredRun, Pings, ReportedCondition, RunReport } fro
 export { listSkippedChecks } from './skipped-checks.ts'
 export { joinUnmet, nameUnmet, warnOfUnmet } from './unmet-text.ts'
 export { describeTolerance, skipComparison } from './baseline/change-findings.ts'
+export { compareMeasured } from './baseline/compare-measured.ts'
 export { compareWithBaseline } from './baseline/compare-sides.ts'
 export {
   describeMachine,
@@ -46,4 +47,4 @@ export {
 export { normalizePath, pairFiles, type NamedFile } from './baseline/pair-files.ts'
 export { SAMPLED_PERCENTS, type Sample, type Samples, type SavedSample } from './figures/sample.ts'
 export { haveSameJobs, JOBS_WANTED, type SimulateOptions } from './baseline/simulate-both.ts'
-export { simulateForSample, takeSample, takeSamples } from './baseline/take-sample.ts'
+export { listPercentiles, simulateForSample, takeSample, takeSamples } from './baseline/take-sample.ts'

@@ -5,7 +5,13 @@ import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { listChangeFindings, listEditFindings, skipComparison } from './change-findings.ts'
 import { compareFigures } from '../figures/compare-figures.ts'
 import { compareSamples } from '../figures/compare-samples.ts'
-import type { Compared, ComparedFigures, Definition, Side } from '../figures/comparison.ts'
+import {
+  listTolerances,
+  type Compared,
+  type ComparedFigures,
+  type Definition,
+  type Side,
+} from '../figures/comparison.ts'
 import { findCounterpart, isWorse, type FigureChange, type Tolerances } from '../figures/figures.ts'
 import { listEdits } from './list-edits.ts'
 import { listClientNames, pairClients, type PairedClients } from './pair-clients.ts'
@@ -37,15 +43,10 @@ export function compareWithBaseline(before: Side<SavedSample>, after: Side, opti
   const conclude = (outcome: Outcome, edits: readonly string[], advice: string): Compared => {
     if ('why_not' in outcome) return skipComparison(outcome.why_not)
     if (outcome.changes.length === 0) return skipComparison('No client has run a job in both scenarios.')
-    const own = Object.entries(tolerances.byFigure).map(([figure, share]) => [
-      figure,
-      share === Infinity ? null : share,
-    ])
     const { whyNotLive, ...changes } = outcome
     const comparison: ComparedFigures = {
       origin: before.origin,
-      tolerance: tolerances.common,
-      tolerances: Object.fromEntries(own) as ComparedFigures['tolerances'],
+      ...listTolerances(tolerances),
       ...changes,
       edits,
     }

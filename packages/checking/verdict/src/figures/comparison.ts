@@ -3,7 +3,7 @@
 import type { Finding } from '@fourtwelve/checker'
 import type { JsonObject } from '@fourtwelve/protocol'
 import type { Scenario } from '@fourtwelve/scenario'
-import type { Figure, FigureChange } from './figures.ts'
+import type { Figure, FigureChange, Tolerances } from './figures.ts'
 import type { Sample, Samples, SavedSample } from './sample.ts'
 
 /** Says what has measured a result. Only live figures have a date and a machine. */
@@ -53,6 +53,16 @@ export interface ComparedFigures {
   /** Each text names a change in the scenario, such as `lag: 40ms to 10ms`. */
   readonly edits: readonly string[]
 }
+
+export const listTolerances = ({
+  common,
+  byFigure,
+}: Tolerances): Pick<ComparedFigures, 'tolerance' | 'tolerances'> => ({
+  tolerance: common,
+  tolerances: Object.fromEntries(
+    Object.entries(byFigure).map(([figure, share]) => [figure, share === Infinity ? null : share]),
+  ),
+})
 
 /** `why_not` has whole sentences. */
 export type BaselineComparison = ComparedFigures | { readonly why_not: string }

@@ -1,0 +1,103 @@
+/** Compares jobs that were measured in real time, and that no simulation can repeat, such as those of a real server. */
+
+import { listFindings } from '@fourtwelve/checker'
+import { joinWords } from '@fourtwelve/text'
+import { compareSamples } from '../figures/compare-samples.ts'
+import { describeMachine, listTolerances, type Compared, type Side } from '../figures/comparison.ts'
+import { FIGURES, type FigureChange, type Tolerances } from '../figures/figures.ts'
+import type { Sample, SavedSample } from '../figures/sample.ts'
+import { listChangeFindings, listEditFindings, skipComparison } from './change-findings.ts'
+
+/**
+ * A percentile needs `jobs` in both samples, so that five jobs lie above it. A rise of up to `slackMs` is accepted,
+ * because two runs on one server differ by that much. Without enough jobs, only a rise above OUTLIER_MS counts.
+ */
+const PERCENTILES = [
+  { figure: 'job_time_p50_ms', jobs: 10, slackMs: 2 },
+  { figure: 'job_time_p95_ms', jobs: 100, slackMs: 10 },
+  { figure: 'job_time_p99_ms', jobs: 500, slackMs: 20 },
+] as const
+const OUTLIER_MS = 100
+
+interface MeasuredOptions {
+  readonly tolerances: Tolerances
+  /** Each text names a difference between the two runs. */
+  readonly edits: readonly string[]
+  /** `advice` says how to decide a figure that is undecided. */
+  readonly advice: string
+}
+
+const readRise = ({ before, after }: FigureChange): number =>
+  before === after ? 0 : (after ?? Infinity) - (before ?? Infinity)
+
+function compareClient(
+  client: string,
+  before: SavedSample,
+  after: Sample,
+  tolerances: Tolerances,
+): readonly FigureChange[] {
+  return compareSamples(before, after, tolerances, client).flatMap((change): readonly FigureChange[] => {
+    const percentile = PERCENTILES.find(({ figure }) => figure === change.figure)
+    if (percentile === undefined) return [change]
+    if (Math.min(before.jobs, after.jobs) < percentile.jobs)
+      return change.outcome === 'worse' || (change.outcome === 'undecided' && readRise(change) > OUTLIER_MS)
+        ? [change]
+        : []
+    const isAccepted =
+      change.outcome !== 'ok' &&
+      change.invalid === undefined &&
+      tolerances.byFigure[change.figure] === undefined &&
+      readRise(change) <= percentile.slackMs
+    return [isAccepted ? { ...change, outcome: 'ok', is_accepted: true } : change]
+  })
+}
+
+/** Compares each client with the one of its name. A figure that the earlier sample lacks is left out. */
+export function compareMeasured(
+  before: Pick<Side<SavedSample>, 'origin' | 'samples'>,
+  after: Pick<Side, 'origin' | 'samples'>,
+  { tolerances, edits, advice }: MeasuredOptions,
+): Compared {
+  const [savedOn, measuredOn] = [describeMachine(before.origin), describeMachine(after.origin)]
+  if (savedOn !== measuredOn)
+    return skipComparison(
+      `The baseline was measured from ${savedOn}, but this result from ${measuredOn}. Measure both from one machine.`,
+    )
+  if (![...before.samples.values()].every(({ valid }) => valid))
+    return skipComparison('The figures of the baseline are not valid. Measure them again.')
+  if (![...after.samples.values()].every(({ valid }) => valid)) return skipComparison('The new figures are not valid.')
+  const clients = [...new Set([...after.samples.keys(), ...before.samples.keys()])].filter((name) => name !== null)
+  const changes: FigureChange[] = []
+  const doubts: string[] = []
+  const notes: string[] = []
+  for (const client of clients) {
+    const [from, to] = [before.samples.get(client), after.samples.get(client)]
+    if (from === undefined || to === undefined) {
+      doubts.push(`Only ${to === undefined ? 'the baseline' : 'this run'} has the client ${client}.`)
+      continue
+    }
+    const own = from.jobs > 0 && to.jobs > 0 ? compareClient(client, from, to, tolerances) : []
+    changes.push(...own)
+    const lacking = PERCENTILES.filter(({ figure }) => !own.some((change) => change.figure === figure))
+    const needs = joinWords(lacking.map(({ figure, jobs }) => `${jobs} for the ${FIGURES[figure].flag}`))
+    const text = `${client} has too few jobs: both runs need ${needs}.`
+    // Nothing is known about the times without the median, and a tolerance asks for its figure.
+    const isNeeded = lacking.some(
+      ({ figure }) => figure === 'job_time_p50_ms' || Number.isFinite(tolerances.byFigure[figure]),
+    )
+    if (lacking.length > 0) (isNeeded ? doubts : notes).push(text)
+  }
+  if (changes.length === 0) return skipComparison(doubts.join(' ') || 'No client has run a job.')
+  const comparison = { origin: before.origin, ...listTolerances(tolerances), changes, edits }
+  const introduce = (texts: readonly string[]): string | null =>
+    texts.length === 0 ? null : `Not all was compared. ${texts.join(' ')}`
+  return {
+    comparison,
+    findings: [
+      ...listChangeFindings(comparison, advice),
+      ...listFindings('not-compared', 'inconclusive', introduce(doubts)),
+      ...listFindings('few-jobs', 'note', introduce(notes)),
+      ...listEditFindings(edits),
+    ],
+  }
+}
