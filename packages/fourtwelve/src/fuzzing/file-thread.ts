@@ -16,7 +16,7 @@ import {
 } from '@fourtwelve/fuzzer'
 import { MICROS_PER_MS, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { formatProblem, interpretScenario, parseScenario, type Scenario, type Unmet } from '@fourtwelve/scenario'
-import { GivenError } from '@fourtwelve/scenario/simulated'
+import { GivenError, InstantLoopError } from '@fourtwelve/scenario/simulated'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { UserError } from '@fourtwelve/text'
 import type { Mitigate } from '../inputs/load-mitigation.ts'
@@ -67,6 +67,7 @@ export function createSimulator(mitigate: Mitigate = (scenario) => scenario): Si
         return { run, evaluation, events, findings: result.findings }
       } catch (error) {
         if (error instanceof UserError) throw error
+        if (error instanceof InstantLoopError) throw new UserError(String(error.cause))
         return error instanceof Error ? error.message : String(error)
       }
     },

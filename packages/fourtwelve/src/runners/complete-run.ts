@@ -3,7 +3,7 @@
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import { sumBy } from '@fourtwelve/protocol'
 import { writeLinkSettings, type Scenario } from '@fourtwelve/scenario'
-import { GivenError } from '@fourtwelve/scenario/simulated'
+import { GivenError, InstantLoopError } from '@fourtwelve/scenario/simulated'
 import { count } from '@fourtwelve/text'
 import { addRepeats, judgeRun, needsSimulation, type MeasuredRun, type RunReport } from '@fourtwelve/verdict'
 import { isDeepStrictEqual } from 'node:util'
@@ -29,7 +29,7 @@ export function completeRun<Run extends MeasuredRun>(report: Run, source: RunSou
   try {
     return { ...report, simulated: simulateWithRepeats({ ...scenario, expect }, source) }
   } catch (error) {
-    // A simulation has another date, so it can reject a JWT that the live run has accepted.
+    // A simulation can refuse what the live run has accepted: a JWT for its date, or a loop whose jobs take no time.
     if (error instanceof GivenError) return report
     throw error
   }
@@ -57,7 +57,12 @@ export function checkLoggedReads(report: RunReport, source: RunSource): readonly
   const isReproduced = plainer.some((flags) => {
     const loaded = loadRun(file, flags, readText)
     const plain: RunSource = { file, options: flags, readText, mitigate: (scenario) => scenario }
-    return 'scenario' in loaded && hasHarm(simulateWithRepeats(loaded.scenario, plain))
+    try {
+      return 'scenario' in loaded && hasHarm(simulateWithRepeats(loaded.scenario, plain))
+    } catch (error) {
+      if (error instanceof InstantLoopError) return false
+      throw error
+    }
   })
   const advice = report.result.findings.some(({ code }) => code === 'stale-reads')
     ? 'no job of this file depends on such a read. Add `hand_over` if jobs need the write, or else remove `observed`'

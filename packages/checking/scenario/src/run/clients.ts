@@ -23,7 +23,7 @@ import { waitUntil } from './wait-until.ts'
  * The minimum pause between two jobs of a closed loop. With no `think` time and no network delay, the loop would
  * otherwise never let simulated time advance.
  */
-const THINK_MIN: Micros = micros(1)
+export const THINK_MIN: Micros = micros(1)
 
 /** A client that is not split among programs runs all of its jobs. */
 const WHOLE: Share = { at: 0, of: 1 }

@@ -16,6 +16,7 @@ import type { Measurements } from '../evaluate/measurements.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { prepareRun, type OnExchange, type ScenarioRun } from '../run/scenario.ts'
 import { checkGivenReplies, givenRequests } from './given-requests.ts'
+import { watchLoops, type InstantLoopError } from './instant-loops.ts'
 import { explainJwtDate } from './jwt-date.ts'
 import { type Warn } from '../problems/problem.ts'
 
@@ -44,7 +45,12 @@ export interface StartedRun {
   readonly simulation: Simulation
   /** The measurements grow while the scenario runs. */
   readonly measurements: Measurements
-  /** Runs the scenario to its end. Returns null if it does not end within `max` of simulated time. */
+  /** Returns the error that `runToEnd` would throw by now. `runAtMost` throws none, because its events are limited. */
+  findLoopError(): InstantLoopError | null
+  /**
+   * Runs the scenario to its end. Returns null if it does not end within `max` of simulated time. Throws
+   * InstantLoopError for a closed loop with too many jobs that take no time.
+   */
   runToEnd(max: Micros): ScenarioRun | null
   /** Runs at most this many events, or until `stop` returns true. `run` is null unless the scenario has ended. */
   runAtMost(
@@ -66,7 +72,18 @@ export function startRun(
   scenario: Scenario,
   { observe, onJob, onExchange, warn, onProgress, isLean = false, bootstrapCache, realCrypto }: Listeners,
 ): StartedRun {
-  const prepared = prepareRun(scenario, onJob, onExchange)
+  const loops = watchLoops(scenario, (text) =>
+    warn?.(`warning: ${text}`, { code: 'instant-loop', severity: 'note', text }),
+  )
+  const findLoopError = (): InstantLoopError | null => loops?.findError() ?? null
+  const prepared = prepareRun(
+    scenario,
+    (job) => {
+      loops?.onJob(job)
+      onJob?.(job)
+    },
+    onExchange,
+  )
   const options = optionsOf(scenario, realCrypto, (record) => {
     prepared.observe(record)
     observe?.(record)
@@ -84,11 +101,14 @@ export function startRun(
   return {
     simulation,
     measurements,
+    findLoopError,
     runToEnd(max) {
       simulation.run(max, () => {
         if (onProgress !== undefined && simulation.events() % PROGRESS_EVENTS === 0) onProgress(simulation.now())
-        return ended !== null
+        return ended !== null || findLoopError() !== null
       })
+      const error = findLoopError()
+      if (error !== null) throw error
       return ended
     },
     runAtMost(events, stop) {

@@ -119,8 +119,14 @@ function addSeeds(
       crypto: 'fake',
     }
     try {
-      const { simulation, runAtMost } = startRun(varied, { isLean: true, bootstrapCache, realCrypto: null })
-      const { run, measurements } = runAtMost(budget, () => false)
+      const { simulation, runAtMost, findLoopError } = startRun(varied, {
+        isLean: true,
+        bootstrapCache,
+        realCrypto: null,
+      })
+      const { run, measurements } = runAtMost(budget, () => findLoopError() !== null)
+      const loopError = findLoopError()
+      if (loopError !== null) throw loopError
       events += simulation.events() + START_EVENTS.cluster + START_EVENTS.given * givenRequests(varied.given).length
       const [unsupported] = measurements.unsupported()
       if (unsupported !== undefined) return `${subject} needs ${unsupported}, which is not simulated.`

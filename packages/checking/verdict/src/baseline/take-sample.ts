@@ -22,7 +22,7 @@ export type SampledRun = Pick<MeasuredRun, 'scenario' | 'run' | 'live'> & {
 export function simulateForSample(scenario: Scenario): SampledRun | null {
   try {
     const started = startRun({ ...scenario, crypto: 'fake' }, { isLean: true, realCrypto: null })
-    const { run } = started.runAtMost(SIMULATED_EVENTS_MAX, () => false)
+    const { run } = started.runAtMost(SIMULATED_EVENTS_MAX, () => started.findLoopError() !== null)
     return run && { scenario, run }
   } catch (error) {
     if (error instanceof GivenError) return null
