@@ -3,7 +3,7 @@
  * checks are those of a simulated run. There is no fingerprint, and `live-delays.ts` says which delays apply.
  */
 
-import { OVERLOAD_WARNING } from '@fourtwelve/benchmark/overload'
+import { OVERLOAD_WARNING, type MachineLoad } from '@fourtwelve/benchmark/overload'
 import { INVARIANTS, createHistoryChecker } from '@fourtwelve/checker'
 import { DataDirError } from '@fourtwelve/live'
 import {
@@ -14,7 +14,7 @@ import {
   type HistoryRecord,
   type Micros,
 } from '@fourtwelve/protocol'
-import { nodesOfTopology } from '@fourtwelve/runtime-contract'
+import { nodesOfTopology, type Cluster } from '@fourtwelve/runtime-contract'
 import { noteVaultWarning, type Listeners } from '@fourtwelve/scenario/simulated'
 import {
   evaluateRun,
@@ -26,7 +26,7 @@ import {
   type ScenarioRun,
   type Threshold,
 } from '@fourtwelve/scenario'
-import { adaptLiveCluster, clusterFields, startScenarioCluster } from '@fourtwelve/test-cluster'
+import { adaptLiveCluster, clusterFields, startScenarioCluster, type RunningCluster } from '@fourtwelve/test-cluster'
 import { UserError } from '@fourtwelve/text'
 import { judgeRun, type LiveReport } from '@fourtwelve/verdict'
 import { checkHeap, createFullHeapError, isHeapNearlyFull } from './check-heap.ts'
@@ -51,6 +51,16 @@ export interface LiveRun extends LiveReport {
   readonly isDisturbed: (figure: Pick<Threshold, 'metric' | 'aggregate'>) => boolean
 }
 
+/** These hooks let the caller run several scenarios side by side, and watch their nodes. */
+export interface LiveHooks {
+  /** The run starts when this has resolved. */
+  readonly beforeStart: (serving: RunningCluster) => Promise<void>
+  /** `isOverloaded` returns whether the machine has failed to keep up with the run so far. */
+  readonly onStart: (cluster: Cluster, isOverloaded: () => boolean) => void
+  /** The check of the history, which blocks this thread, starts when this has resolved. */
+  readonly beforeCheck: () => Promise<void>
+}
+
 export function checkLiveTime(scenario: Scenario, advice: string = 'shorten it, or remove --live'): void {
   if (sumPlannedTime(scenario) > LIVE_DAYS_MAX * 86_400e6)
     throw new UserError(`a live run takes real time, and the limit is ${LIVE_DAYS_MAX} days: ${advice}`)
@@ -61,6 +71,7 @@ export async function runLive(
   scenario: Scenario,
   { observe, onJob, onExchange, onProgress, warn = () => undefined }: Omit<Listeners, 'realCrypto'> = {},
   signal?: AbortSignal,
+  hooks?: LiveHooks,
 ): Promise<LiveRun> {
   signal?.throwIfAborted()
   checkLiveTime(scenario)
@@ -100,12 +111,15 @@ export async function runLive(
   const interrupt = (): void => ending.abort(signal?.reason)
   signal?.addEventListener('abort', interrupt)
   try {
+    await hooks?.beforeStart(serving)
     const began = await adapter.connect()
     signal?.throwIfAborted()
     // The bootstrap records are read before the run, because a promotion or a restore replaces them.
     const { bootstrapRecords } = serving.cluster
     const readStalls = watchStalls(cluster, (node) => serving.cluster.status(node))
     const judgeQueues = watchQueues(cluster, clients.length === 0 ? [] : Object.values(serving.addresses))
+    const judgeLoads = (end: Micros): readonly MachineLoad[] => [cluster.judgeStarts(), ...judgeQueues(end)]
+    hooks?.onStart(cluster, () => judgeLoads(cluster.now()).some(({ isOverloaded }) => isOverloaded))
     const run = await new Promise<ScenarioRun>((resolve, reject) => {
       ending.signal.throwIfAborted()
       ending.signal.addEventListener('abort', () => reject(ending.signal.reason))
@@ -115,8 +129,9 @@ export async function runLive(
     // On a busy machine, a node's thread may not have sent its last records yet.
     await serving.cluster.collectRecords()
     await adapter.close()
+    await hooks?.beforeCheck()
     ending.signal.throwIfAborted()
-    const loads = [cluster.judgeStarts(), ...judgeQueues(run.measurements.lastJobEnd())]
+    const loads = judgeLoads(run.measurements.lastJobEnd())
     const { stalls, pings } = readStalls()
     const waits = [...stalls, ...loads.flatMap((load) => load.waits)]
     const isDisturbed: LiveRun['isDisturbed'] = (figure) =>

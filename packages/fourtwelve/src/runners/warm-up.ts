@@ -16,8 +16,11 @@ const COLD_RATE_MAX = 200
 const HIGH_RATE_TIME = seconds(3)
 const NO_TIME = micros(0)
 
-/** Sends the scenario's requests for `time` microseconds, as fast as the machine can. */
-export async function warmUp(scenario: Scenario, time: number, signal?: AbortSignal): Promise<void> {
+/**
+ * Sends the scenario's requests for `time` microseconds, as fast as the machine can. Returns the jobs a second that the
+ * machine has served in the second half of that time.
+ */
+export async function warmUp(scenario: Scenario, time: number, signal?: AbortSignal): Promise<number> {
   const { given, clients } = scenario
   const hurry = (client: ClientLoad): ClientLoad => ({
     ...client,
@@ -39,7 +42,9 @@ export async function warmUp(scenario: Scenario, time: number, signal?: AbortSig
     faults: [],
     clients: clients.map(hurry),
   }
-  await runLive(hurried, {}, signal)
+  let jobs = 0
+  await runLive(hurried, { onJob: ({ ended }) => void (jobs += Number(ended > time / 2)) }, signal)
+  return (jobs * MICROS_PER_SECOND) / (time / 2)
 }
 
 /** Returns whether the clients can send more requests than cold code keeps up with. */

@@ -67,7 +67,7 @@ export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>>
     sessions: SESSIONS,
   } satisfies Table<ClientLoad>,
   arrival: {
-    ...treat('kept', 'think', 'share'),
+    ...treat('kept', 'think', 'share', 'dueTimes'),
     ...treat('searched', 'kind', 'count', 'per', 'burst', 'ahead'),
   } satisfies Table<ClientLoad['arrival']>,
   flow: {

@@ -270,6 +270,8 @@ type ArrivalPattern =
       readonly per: Micros
       /** The number of jobs that start together. The overall rate stays the same. */
       readonly burst?: number
+      /** At a constant rate, the jobs are due at these times instead of at even intervals. No key of a file sets it. */
+      readonly dueTimes?: readonly Micros[]
     }
   | { readonly kind: 'closed'; readonly think: Micros }
   | { readonly kind: 'once' }

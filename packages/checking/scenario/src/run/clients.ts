@@ -160,7 +160,7 @@ function createRunner(
    * the scenario's duration or the client's `flows_max`. Of the copies of a split client, only the first starts now.
    * `nextTime` gets the time at which the last job was due.
    */
-  const arrive = (jobsPerMicro: number, nextTime: (last: Micros) => Micros): void => {
+  const arrive = (jobsPerMicro: number, nextTime: (last: Micros) => Micros, startsNow = first === 0): void => {
     const planAfter = (last: Micros): void => {
       const at = nextTime(last)
       if (at < duration && started < flowsMax) waitUntil(cluster, at, () => begin(at))
@@ -174,7 +174,7 @@ function createRunner(
       runFlow(started, { due })
       planAfter(due)
     }
-    if (first === 0) begin(micros(0))
+    if (startsNow) begin(micros(0))
     else planAfter(micros(0))
   }
 
@@ -210,7 +210,8 @@ function createRunner(
         return waitUntil(cluster, duration, () => stop())
       }
       case 'constant-rate': {
-        const { count, per, burst = 1 } = arrival
+        const { count, per, burst = 1, dueTimes } = arrival
+        if (dueTimes !== undefined) return arrive(count / per, () => dueTimes[started] ?? duration, false)
         const whole = countInWhole(count)
         const findTime = (nth: number): Micros => micros(Math.round(((nth - (nth % burst)) * per) / whole))
         return arrive(count / per, () => findTime(numberInWhole(started)))

@@ -49,7 +49,7 @@ export async function startNodeThread(
   onExit: (reason: string) => void,
   onLagNote?: (note: LagNote) => void,
 ): Promise<NodeThread> {
-  const thread = takeThread(entry)
+  const thread = takeThread(entry, data.setup.id)
   const { worker } = thread
   const exitGuard = createExitGuard()
   worker.postMessage({ ...data, exitGuard } satisfies NodeThreadData)

@@ -11,6 +11,8 @@ export interface Thread {
   readonly worker: Worker
   /** `entry` is the URL of the thread's entry file. */
   readonly entry: string
+  /** The thread has last run the node with this ID. */
+  readonly node?: string | undefined
 }
 
 /** An entry file has at most as many spare threads as a cluster can have nodes. */
@@ -51,14 +53,18 @@ function removeListeners({ worker }: Thread): void {
   for (const event of ['message', 'error', 'exit']) worker.removeAllListeners(event)
 }
 
-/** Returns a spare or new thread that runs `entry` and waits for its setup. */
-export function takeThread(entry: URL): Thread {
-  const [spare] = listSpares(entry.href)
-  if (spare === undefined) return startThread(entry)
+/**
+ * Returns a spare or new thread that runs `entry` and waits for its setup. A node prefers a thread that has run the node
+ * with its ID before, because V8 has optimized that thread's code for the same role.
+ */
+export function takeThread(entry: URL, node?: string): Thread {
+  const all = listSpares(entry.href)
+  const spare = all.find((thread) => thread.node === node) ?? all[0]
+  if (spare === undefined) return { ...startThread(entry), node }
   spares.delete(spare)
   removeListeners(spare)
   spare.worker.ref()
-  return spare
+  return { ...spare, node }
 }
 
 /** Takes back a thread that has finished its work, and waits for another setup. */
