@@ -23,6 +23,7 @@ import { BIN } from '../clone-cluster.ts'
 import { origin, run } from '../command.ts'
 import { measureLive, measureServer } from './live.ts'
 import { measureManyTokens } from './many-tokens.ts'
+import { runFirstRead } from './first-read.ts'
 import { runReadmeCommand } from './readme-command.ts'
 import { checkRelease } from './release-check.ts'
 import { findWidth, printRows, showProgress, VERSION, writeResult } from '../result.ts'
@@ -64,7 +65,7 @@ const listOnly = ({ only }: Flags): readonly string[] => (only === '' ? [] : [`-
 
 const PARTS: Readonly<Record<string, (flags: Flags) => Promise<Measured>>> = {
   async forwarding(flags) {
-    const result = await measureForwarding(flags, { bin: BIN, onStage: showProgress })
+    const result = await measureForwarding(flags, { bin: BIN, onStage: showProgress }, async () => runFirstRead(flags))
     const missing = result.oneRequest === undefined ? [] : listMissingRivals()
     return {
       result,

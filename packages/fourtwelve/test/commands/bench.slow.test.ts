@@ -39,6 +39,23 @@ test('without --only, bench measures every table, and ends with the first read a
   expect(startIn(folder)(...'bench --standbys 1 --reads 1 --out . --only capacity'.split(' ')).code).toBe(0)
 })
 
+test('--mitigation chooses the rows of the fixed job, and is part of the repeated command', () => {
+  const flags = '--only first-read --lags 60000ms --rate 20 --jobs 3'
+  const { out, result } = bench(`${flags} --mitigation batch,none,active-only+go --json`)
+  const { rows, command } = JSON.parse(out)
+  expect(rows.map((row) => [row.mitigation, row.jobs, row.failed_share, row.http_412_per_job])).toEqual([
+    ['batch', 3, 0, 0],
+    ['none', 3, 1, 1],
+    ['active-only+go', 3, 0, 0],
+  ])
+  expect(command).toBe(`fourtwelve bench ${flags} --standbys 1 --mitigation batch,none,active-only+go`)
+  expect(result.firstRead.rows.map((row) => row.mitigation)).toEqual([
+    'batch tokens',
+    'no mitigation',
+    'active-only+go',
+  ])
+})
+
 test('bench FILE replaces its earlier table, chart and page', () => {
   const folder = createFolder('fourtwelve-bench-')
   writeFileSync(

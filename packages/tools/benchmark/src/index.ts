@@ -28,8 +28,24 @@ export {
   TABLE_NAMES,
   type ForwardingOptions,
 } from './forwarding/measure.ts'
-export { addForwardingOptions, chooseMainLag, DEFAULT_ROUNDS } from './forwarding/options.ts'
-export type { Forwarding } from './forwarding/result.ts'
+export type { Host } from './forwarding/host.ts'
+export { findThread } from './forwarding/node-threads.ts'
+export {
+  addForwardingOptions,
+  chooseMainLag,
+  DEFAULT_LAGS_MS,
+  DEFAULT_ROUNDS,
+  type FirstReadOptions,
+} from './forwarding/options.ts'
+export { DEFAULT_JOBS, listPaces, type Pace } from './forwarding/paces.ts'
+export {
+  DISTANT_CLIENT_MS,
+  type FirstRead,
+  type Forwarding,
+  type JobFigures,
+  type LiveFigures,
+} from './forwarding/result.ts'
+export { FIRST_READ_ROWS } from './forwarding/row-names.ts'
 export { findMeasuredRow, MEASURED_COLUMNS, tabulateRetryOrForward } from './forwarding/retry-or-forward.ts'
 export { summarizeForwarding } from './forwarding/summary.ts'
 export { formatOneRequest, formatTables, formatTokenTypes, listFixedTables } from './forwarding/tables.ts'

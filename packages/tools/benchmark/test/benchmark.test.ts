@@ -1,4 +1,4 @@
-/** The benchmark's arithmetic, and the causes that it names where the simulation differs. */
+/** The benchmark's arithmetic, and its tables. */
 
 import { listFixedTables } from '@fourtwelve/benchmark'
 import { decideResult } from '@fourtwelve/checker'
@@ -8,16 +8,15 @@ import { formatScreen, PLAIN } from '@fourtwelve/text'
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { drawChart } from '../dist/forwarding/chart.js'
-import { explainGap } from '../dist/forwarding/gaps.js'
 import { formatRowsAsCsv, listFixedRows } from '../dist/forwarding/json-rows.js'
 import { chooseTables, TABLE_NAMES } from '../dist/forwarding/measure.js'
-import { CAPACITY_MITIGATIONS, MITIGATIONS } from '../dist/forwarding/mitigations.js'
+import { CAPACITY_MITIGATIONS } from '../dist/forwarding/capacity.js'
 import type { Forwarding, JobFigures } from '../dist/forwarding/result.js'
-import { simulateJobs } from '../dist/forwarding/simulated-jobs.js'
+import { FIRST_READ_ROWS } from '../dist/forwarding/row-names.js'
 import { summarizeForwarding } from '../dist/forwarding/summary.js'
 import { watchCpu } from '../dist/measuring/cpu-time.js'
 import { Latencies } from '../dist/measuring/latencies.js'
-import { DelayTally, isOverloaded as showsOverload } from '../dist/measuring/overload.js'
+import { DelayTally } from '../dist/measuring/overload.js'
 import { figuresOf, tableText } from '../dist/measuring/row.js'
 
 test('a ratio is the quotient of the two figures as they are printed', () => {
@@ -33,39 +32,7 @@ test('a failed job is slower than every other', () => {
   expect(latencies.percentile(99)).toBeNull()
 })
 
-test('without lag, a simulated read gets a 412 only if the client is nearer than the active node', () => {
-  for (const mitigation of MITIGATIONS.slice(0, 3)) {
-    const settings = { mitigation, lagMs: 0, standbys: 2, rate: 300, jobs: 10 }
-    expect([simulateJobs(settings).rejections, simulateJobs(settings, 0.2).rejections]).toEqual([1, 0])
-  }
-})
-
 const job = (p50Ms: number | null, rejections: number): JobFigures => ({ p50Ms, rejections })
-
-test.each([
-  ['less than 5 ms', job(4, 0), job(0.6, 0), job(1.4, 0), []],
-  ['less than 20%', job(1400, 1), job(1200, 1), job(1200, 1), []],
-  ['both fail', job(null, 1), job(null, 1), job(null, 1), []],
-  ['only the client without a delay differs', job(3, 0.1), job(null, 1), job(1.4, 0), []],
-  ['a busy machine without lag', job(9, 0.25), job(1200, 1), job(1.4, 0), ['processor']],
-  ['a busy machine', job(190, 1.8), job(151, 2), job(152, 2), ['processor']],
-  ['fewer 412s that the delay does not explain', job(20, 0.2), job(1200, 1), job(1200, 1), ['do not show why']],
-  ['more 412s', job(150, 2), job(51, 1), job(52, 1), ['do not show why']],
-  ['only live jobs fail', job(null, 1), job(1, 0), job(2, 0), ['do not show why']],
-])('names only causes that the figures support: %s', (_, live, simulated, distant, causes) => {
-  const rest = {
-    mitigation: '',
-    lagMs: 0,
-    p99Ms: null,
-    isOverloaded: false,
-    failed: 0,
-    forwarded: 0,
-    activeCpuMicros: 0,
-  }
-  expect(explainGap({ ...rest, ...live, simulated, distant })).toEqual(
-    causes.map((word) => expect.stringContaining(word)),
-  )
-})
 
 test.each([false, true])('the chart says how it was measured, and warns if isOverloaded is %s', (isOverloaded) => {
   const figures = { ...job(1, 0), p99Ms: 1, failed: 0, forwarded: 0, activeCpuMicros: 1, simulated: job(1, 0) }
@@ -116,6 +83,21 @@ test('the last table and the conclusion have the measured figures of the chosen 
     "At a lag of 10 ms, 25% of the jobs failed with go (the Go client's retries). The median job took 66 ms with " +
       'fast-retry and 7.5 ms with new-token-forwarding. Forwarding sent 80% of these first reads to the active node.',
   )
+})
+
+test.each([
+  [
+    ['none', 'batch'],
+    /^At a lag of 100 ms, 100% of the jobs failed with none. The median job took [\d.]+ ms with batch.$/,
+  ],
+  [
+    ['new-token-forwarding'],
+    /^At a lag of 100 ms, the median job took \d+ ms with new-token-forwarding. Forwarding sent/,
+  ],
+])('the conclusion of the rows %j names only those', (names, conclusion) => {
+  const { firstRead } = JSON.parse(STORED)
+  const rows = firstRead.rows.filter((row) => names.some((name) => FIRST_READ_ROWS.get(name) === row.mitigation))
+  expect(readConclusion(show({ firstRead: { ...firstRead, rows } }))).toMatch(conclusion)
 })
 
 test('a conclusion from the model says so, in three sentences', () => {
@@ -187,7 +169,7 @@ test('a small share of failed jobs is escaped in the chart', () => {
 
 test("every output shows the names that --mitigation takes, and Vault's setting below its row", () => {
   const result = JSON.parse(STORED)
-  const names = [...MITIGATIONS.map(({ name }) => name), ...CAPACITY_MITIGATIONS]
+  const names = [...FIRST_READ_ROWS.keys(), ...CAPACITY_MITIGATIONS]
   for (const name of names) expect(parseMitigation(name)).toMatchObject({ name })
   const chartText = drawChart(result).replaceAll(/(<[^>]*>)+/g, '  \n')
   for (const text of [show(result), show(result, true), chartText]) {
@@ -247,14 +229,6 @@ test('without CPU times, the tables and the chart leave out their columns', () =
   for (const text of [show(result), show(result, true), drawChart(result)])
     expect(text).not.toMatch(/µs|CPU\/job|active CPU|full at|NaN|null/)
   expect(show(result)).toContain('warning: CPU times are left out')
-})
-
-test('a machine is overloaded if most work is late', () => {
-  const delays = new Latencies()
-  for (const ms of [3, 3, 500]) delays.add(ms)
-  expect(showsOverload(delays)).toBe(false)
-  for (const ms of [500, 500]) delays.add(ms)
-  expect(showsOverload(delays)).toBe(true)
 })
 
 /** Returns the delay of work that is due at `ms`, if the machine stands still in these periods. */

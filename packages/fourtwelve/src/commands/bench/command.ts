@@ -13,7 +13,6 @@ import type { CommandContext } from '../../terminal/command.ts'
 import { exitCodeOf, STRICT_HELP, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { startProgressLine } from '../../terminal/output.ts'
-import { exitAtSignal } from '../../terminal/signals.ts'
 import { benchFixedJob } from './fixed-job.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { DEFAULT_ROWS } from './plan-rows.ts'
@@ -39,7 +38,7 @@ const FILE = 'a file'
 /** Lists the tables that use each flag. The flags that are missing here apply to all. */
 const USED_BY: Readonly<Record<string, readonly ((typeof TABLE_NAMES)[number] | typeof FILE)[]>> = {
   only: TABLE_NAMES,
-  mitigation: [FILE],
+  mitigation: [FILE, 'first-read'],
   set: [FILE],
   seed: [FILE],
   'by-client': [FILE],
@@ -64,7 +63,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .argument('[file]', 'a scenario file with `clients`')
     .option(
       '--mitigation <list>',
-      `with a file: the rows, separated by commas; none is the file as it is (default: ${DEFAULT_ROWS.join(', ')})`,
+      `the rows, separated by commas; none is the job as it is (default: eight in first-read; with a file, ${DEFAULT_ROWS.join(', ')}; with --check, only none)`,
       readMitigations,
     )
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
@@ -143,11 +142,10 @@ async function measureWithProgress(call: BenchCall, io: Io): Promise<Outcome> {
     if (summarize !== undefined) printOutcome(summarize(), call, io, { isComplete: false })
     else if (flags.csv === true && stage !== '') io.stdout.write(formatBenchCsv([], call))
   }
-  // The rows are printed before a file's cluster is stopped, because a second signal ends the process at once.
-  if (file === undefined) exitAtSignal(io, end)
-  else io.watchSignals?.().addEventListener('abort', end)
+  // The rows are printed before a cluster is stopped, because a second signal ends the process at once.
+  io.watchSignals?.().addEventListener('abort', end)
   try {
-    // The live runtime is imported on demand, because the fixed job runs its clusters in other processes.
+    // The live runtime is imported on demand, because the help and some tables do not need it.
     const outcome = await (file === undefined
       ? benchFixedJob(flags, deps, io)
       : (await import('./own-jobs.ts')).benchOwnJobs(file, flags, deps, io))

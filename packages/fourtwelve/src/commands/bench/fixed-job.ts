@@ -2,6 +2,7 @@
 
 import {
   chooseMainLag,
+  chooseTables,
   drawChart,
   explainInvalid,
   formatTables,
@@ -23,12 +24,13 @@ import { limitInlining } from '../../runners/v8-settings.ts'
 import type { Io } from '../../terminal/io.ts'
 import { findOrigin } from '../../terminal/origin.ts'
 import { textStyle } from '../../terminal/output.ts'
+import { exitAtSignal } from '../../terminal/signals.ts'
 import { VERSION } from '../../terminal/version.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 
 const BIN = new URL('../../../bin/fourtwelve.js', import.meta.url)
 
-type FixedFlags = ForwardingOptions & Pick<BenchFlags, 'out' | 'verbose' | 'strict'>
+type FixedFlags = ForwardingOptions & Pick<BenchFlags, 'out' | 'verbose' | 'strict' | 'mitigation'>
 
 export async function benchFixedJob(
   { standbys: sizes = [], ...others }: BenchFlags,
@@ -41,11 +43,21 @@ export async function benchFixedJob(
   const flags = { ...others, ...(standbys !== undefined && { standbys }) }
   // Less inlining saves CPU time, because the benchmark's simulations are as short as those of a comparison.
   limitInlining('comparison')
-  const result = await measureForwarding(flags, {
-    bin: fileURLToPath(BIN),
-    onStage,
-    onRows: (collect) => onRows(() => summarize(collect(), flags, io)),
-  })
+  const signal = io.watchSignals?.()
+  // The first read stops its own clusters after a signal. Those of the other tables end with this process.
+  const exitAtNextSignal = (): void => exitAtSignal(io, () => undefined)
+  if (!chooseTables(flags.only).has('first-read')) exitAtNextSignal()
+  const result = await measureForwarding(
+    flags,
+    { bin: fileURLToPath(BIN), onStage, onRows: (collect) => onRows(() => summarize(collect(), flags, io)) },
+    async (host) => {
+      // The live runtime is imported on demand, because the other tables do not need it.
+      const firstRead = await (await import('./fixed/first-read.ts')).measureFirstRead(flags, host, signal)
+      signal?.throwIfAborted()
+      exitAtNextSignal()
+      return firstRead
+    },
+  )
   return summarize(result, flags, io)
 }
 
@@ -54,7 +66,8 @@ function summarize(result: Forwarding, flags: FixedFlags, io: Io): Outcome {
   const lagMs = Math.min(chooseMainLag(flags.lags), result.firstRead?.rows.at(-1)?.lagMs ?? Infinity)
   const options = { lagMs, isVerbose: flags.verbose === true }
   const screen = summarizeForwarding(result, options, textStyle(io.stdout, io.env))
-  const command = `fourtwelve bench ${listUsedFlags(flags, result).join(' ')}`
+  const rows = flags.mitigation ? [`--mitigation ${flags.mitigation.map(({ name }) => name).join(',')}`] : []
+  const command = ['fourtwelve bench', ...listUsedFlags(flags, result), ...rows].join(' ')
   const [tables, chart] = [join(flags.out, 'forwarding.txt'), join(flags.out, 'forwarding.svg')]
   const svg = drawChart(result)
   const files = {

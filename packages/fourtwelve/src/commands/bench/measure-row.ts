@@ -59,41 +59,28 @@ export const labelLag = (plan: LagPlan): string =>
     return label.replace(describeLag({ ...model, spikes: null }), `${ends.join(' to ')} from a trace`)
   }, describeLagPlan(plan))
 
-function summarizeRun(
-  report: LiveRun,
-  traffic: Traffic,
-  client: string | null,
-): Omit<MeasuredRow, 'name' | 'whyInvalid' | 'check' | 'simulated' | 'samples' | 'flags'> {
-  const { scenario, run, live } = report
-  const { measurements } = run
-  const names = scenario.clients
-    .filter((one) => client === null || getWrittenName(one) === client)
-    .map(({ name }) => name)
+/** Lists the names that the copies of a client have in a run, or those of all clients for null. */
+const listCopies = ({ scenario }: LiveRun, client: string | null): readonly string[] =>
+  scenario.clients.filter((one) => client === null || getWrittenName(one) === client).map(({ name }) => name)
+
+type JobFigures = Pick<
+  MeasuredRow,
+  'jobs' | 'sample' | `p${50 | 95 | 99}Ms` | 'failed' | 'stale' | 'rejections' | 'forwarded' | `isP${95 | 99}Disturbed`
+>
+
+/** Returns the times and the shares of one client's jobs, or of all jobs for null. */
+export function summarizeJobs(report: LiveRun, client: string | null): JobFigures {
   // The clients are added up, because the counts of the whole run include the requests of steps.
   const count = (metric: CountName): number =>
-    sumBy(names, (name) => measurements.value({ name: metric, client: name }, { kind: 'count' }))
+    sumBy(listCopies(report, client), (name) =>
+      report.run.measurements.value({ name: metric, client: name }, { kind: 'count' }),
+    )
   const jobs = count('jobs')
   const divideByJobs = (total: number): number => total / Math.max(1, jobs)
-  // All clients share one time, so that their rates add up to that of the run.
-  const arrivalTime = Math.max(0, ...[...measurements.arrivals.values()].map(({ time }) => time))
-  const divideByTime = (total: number): number | null =>
-    arrivalTime === 0 ? null : (total * MICROS_PER_SECOND) / arrivalTime
-  const started = names.flatMap((name) => measurements.arrivals.get(name) ?? [])
-  const metric = { name: 'job_time', client } as const
   const sample = takeSample(report, client)
   const { p50 = null, p95 = null, p99 = null } = sample.job_time_ms
-  const lag = describeLagPlan(scenario.lag)
-  const constant = parseDuration(lag)
   return {
-    client,
-    standbys: sumBy(scenario.topology, ({ standbys }) => standbys),
-    lag,
-    lagLabel: labelLag(scenario.lag),
-    lagMs: constant === null ? null : constant / MICROS_PER_MS,
     jobs,
-    rate: started.length === 0 ? null : divideByTime(sumBy(started, (arrivals) => arrivals.jobs)),
-    activeRate: divideByTime(sumBy(names, (name) => traffic.activeRequests.get(name) ?? 0)),
-    durationMs: run.ended / MICROS_PER_MS,
     sample,
     p50Ms: p50,
     p95Ms: p95,
@@ -102,11 +89,41 @@ function summarizeRun(
     stale: divideByJobs(sample.stale_jobs),
     rejections: divideByJobs(count('http_412')),
     forwarded: divideByJobs(sample.forwarded_jobs),
-    walEntries: divideByJobs(client === null ? measurements.counts().wal_entries : sumBy(names, traffic.countEntries)),
+    isP95Disturbed: sample.invalid_percentiles.includes(95),
+    isP99Disturbed: report.isDisturbed({ metric: { name: 'job_time', client }, aggregate: P99 }),
+  }
+}
+
+function summarizeRun(
+  report: LiveRun,
+  traffic: Traffic,
+  client: string | null,
+): Omit<MeasuredRow, 'name' | 'whyInvalid' | 'check' | 'simulated' | 'samples' | 'flags'> {
+  const { scenario, run, live } = report
+  const { measurements } = run
+  const names = listCopies(report, client)
+  const figures = summarizeJobs(report, client)
+  // All clients share one time, so that their rates add up to that of the run.
+  const arrivalTime = Math.max(0, ...[...measurements.arrivals.values()].map(({ time }) => time))
+  const divideByTime = (total: number): number | null =>
+    arrivalTime === 0 ? null : (total * MICROS_PER_SECOND) / arrivalTime
+  const started = names.flatMap((name) => measurements.arrivals.get(name) ?? [])
+  const entries = client === null ? measurements.counts().wal_entries : sumBy(names, traffic.countEntries)
+  const lag = describeLagPlan(scenario.lag)
+  const constant = parseDuration(lag)
+  return {
+    ...figures,
+    client,
+    standbys: sumBy(scenario.topology, ({ standbys }) => standbys),
+    lag,
+    lagLabel: labelLag(scenario.lag),
+    lagMs: constant === null ? null : constant / MICROS_PER_MS,
+    rate: started.length === 0 ? null : divideByTime(sumBy(started, (arrivals) => arrivals.jobs)),
+    activeRate: divideByTime(sumBy(names, (name) => traffic.activeRequests.get(name) ?? 0)),
+    durationMs: run.ended / MICROS_PER_MS,
+    walEntries: entries / Math.max(1, figures.jobs),
     activeCpuMicros: null,
     isOverloaded: live.overload !== null,
-    isP95Disturbed: sample.invalid_percentiles.includes(95),
-    isP99Disturbed: report.isDisturbed({ metric, aggregate: P99 }),
   }
 }
 

@@ -5,7 +5,8 @@ import { count, joinWords, PLAIN, textWidth, wrapText, type TextStyle } from '@f
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded, WIDTH } from '../measuring/row.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { CAPACITY_MITIGATIONS, listCaptions } from './mitigations.ts'
+import { CAPACITY_MITIGATIONS } from './capacity.ts'
+import { listCaptions } from './row-names.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'
 
 export const MODEL_NOTE =

@@ -9,7 +9,6 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { scaleServiceTimes } from '@fourtwelve/scenario'
 import { LOG_IN, simulateLoad } from '../measuring/simulated-load.ts'
 import type { Host } from './host.ts'
-import { CAPACITY_MITIGATIONS, SECRET_PATH } from './mitigations.ts'
 import { chooseMainLag } from './options.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'
 
@@ -21,6 +20,16 @@ export interface CapacityOptions {
   readonly cores: number
 }
 
+export const CAPACITY_MITIGATIONS: readonly string[] = [
+  'go',
+  'fast-retry',
+  'new-token-forwarding',
+  'disable-performance-standby',
+  'active-only',
+  'batch',
+]
+
+const SECRET_PATH = 'secret/data/app'
 const DEFAULT_STANDBY_COUNTS = [1, 3, 5]
 const JOBS_MIN = 120
 /** At this number of jobs a second, even the longest jobs hardly queue. */

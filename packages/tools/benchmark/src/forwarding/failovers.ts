@@ -7,7 +7,7 @@ export const FAILOVER_WARNING =
   'The active node changed during the measurement, so the figures are not valid. Measure again.'
 
 /** Resolves with true if the node has stopped being active since the watch began, even if it is active again. */
-export type FailoverWatch = () => Promise<boolean>
+type FailoverWatch = () => Promise<boolean>
 
 async function readActiveTime(node: Server): Promise<string | null> {
   const body = await sendOne(node, { path: 'sys/leader', body: null })
@@ -15,12 +15,12 @@ async function readActiveTime(node: Server): Promise<string | null> {
   return leader.is_self ? leader.active_time : null
 }
 
-export async function watchFailover(active: Server): Promise<FailoverWatch> {
+async function watchFailover(active: Server): Promise<FailoverWatch> {
   const since = await readActiveTime(active)
   return async () => since === null || since !== (await readActiveTime(active))
 }
 
-export const hasAnyFailedOver = async (watches: readonly FailoverWatch[]): Promise<boolean> =>
+const hasAnyFailedOver = async (watches: readonly FailoverWatch[]): Promise<boolean> =>
   (await Promise.all(watches.map((hasFailedOver) => hasFailedOver()))).includes(true)
 
 /** Adds `hasFailedOver` to the measured rows. If a failover makes the measurement fail, the error names that cause. */

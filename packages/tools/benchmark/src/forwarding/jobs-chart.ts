@@ -3,7 +3,7 @@
 import { count } from '@fourtwelve/text'
 import { rounded } from '../measuring/row.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { nameMitigation } from './mitigations.ts'
+import { nameMitigation } from './row-names.ts'
 import type { FirstRead, JobsRow } from './result.ts'
 import { formatPercentile, FORWARDING_WAIT } from './retry-or-forward.ts'
 import { drawBar, drawGroup, drawLabeledBar, drawText, MARGIN, measureGroup, placeBar, type ChartPart } from './svg.ts'

@@ -3,7 +3,7 @@
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
 import { explainVerdict, formatCsv } from '@fourtwelve/report'
 import type { FileJobs, FileRow } from './file-jobs.ts'
-import { nameMitigation } from './mitigations.ts'
+import { nameMitigation } from './row-names.ts'
 import type { Forwarding, LiveFigures } from './result.ts'
 import { warnOfInvalid } from './validity.ts'
 

@@ -5,10 +5,10 @@ import { splitOnly } from '../measuring/flag-values.ts'
 import { RequestError } from '../measuring/load.ts'
 import { stopProcesses } from '../servers/processes.ts'
 import { computeCapacity, type CapacityOptions } from './capacity.ts'
-import { DEFAULT_LAGS_MS, measureFirstRead, type FirstReadOptions } from './first-read.ts'
 import type { Host } from './host.ts'
 import { measureOneRequest } from './one-request.ts'
-import type { Forwarding } from './result.ts'
+import { DEFAULT_LAGS_MS, type FirstReadOptions } from './options.ts'
+import type { FirstRead, Forwarding } from './result.ts'
 import { measureTokenTypes } from './token-types.ts'
 
 export interface ForwardingOptions extends FirstReadOptions, CapacityOptions {
@@ -41,10 +41,12 @@ const countStages = (tables: ReadonlySet<TableName>, options: ForwardingOptions)
 
 /**
  * Measures the tables that `options.only` selects. Every process that it starts is stopped before it returns or throws.
+ * The caller measures the first read, because its job is a scenario, and the command line has the runner for those.
  */
 export async function measureForwarding(
   options: ForwardingOptions,
   { bin, onStage, onRows }: Host,
+  measureFirstRead: (host: Host) => Promise<FirstRead>,
 ): Promise<Forwarding> {
   const { rounds, tokenStandbys } = options
   const tables = chooseTables(options.only)
@@ -61,7 +63,7 @@ export async function measureForwarding(
     onRows?.(() => result)
   }
   try {
-    if (tables.has('first-read')) add({ firstRead: await measureFirstRead(options, host) })
+    if (tables.has('first-read')) add({ firstRead: await measureFirstRead(host) })
     if (tables.has('one-request')) add({ oneRequest: await measureOneRequest(rounds, host) })
     await stopProcesses('SIGKILL')
     if (tables.has('token-types')) add({ tokenTypes: await measureTokenTypes(tokenStandbys, rounds, host) })

@@ -22,7 +22,10 @@ export async function findThread(node: Server): Promise<Server> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const countWrites = watchThreads({ pid: node.pid }, 'io', /syscw: (\d+)/)
     await runRound(node, { path: 'sys/leader', body: null }, forRequests(REQUESTS), 1)
-    const [found, another] = Array.from(countWrites()).filter(([, writes]) => writes >= REQUESTS)
+    // If the node runs in this process, the main thread makes as many write calls to send the requests.
+    const [found, another] = Array.from(countWrites()).filter(
+      ([id, writes]) => writes >= REQUESTS && id !== String(process.pid),
+    )
     if (found !== undefined && another === undefined) return { ...node, thread: found[0] }
   }
   return { ...node, pid: null }

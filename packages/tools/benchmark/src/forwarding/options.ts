@@ -3,7 +3,13 @@
 import { CORES_MAX, DEFAULT_CORES, STANDBYS_MAX } from '@fourtwelve/scenario'
 import { Option, type Command } from 'commander'
 import { between, duration, listOf } from '../measuring/flag-values.ts'
-import { CHOSEN_RATE_MAX, CHOSEN_RATE_MIN, DEFAULT_JOBS } from './paces.ts'
+import { CHOSEN_RATE_MAX, CHOSEN_RATE_MIN, DEFAULT_JOBS, type Pace } from './paces.ts'
+
+export interface FirstReadOptions extends Partial<Pace> {
+  /** The lags to measure, in milliseconds. */
+  readonly lags?: readonly number[]
+  readonly standbys?: number
+}
 
 const RATE_MAX = 10_000
 const JOBS_MAX = 100_000
@@ -11,6 +17,7 @@ const READS_MAX = 50
 const LAG_MS_MAX = 60_000
 
 export const DEFAULT_ROUNDS = 5
+export const DEFAULT_LAGS_MS: readonly number[] = [0, 10, 100, 1000]
 const DEFAULT_MAIN_LAG_MS = 100
 
 /** Returns the lag of the two tables that have only one lag: "Retry or forward?" and capacity. */

@@ -1,8 +1,11 @@
 /** Chooses the rates at which the first read is measured, and the number of jobs at each. */
 
-import type { JobSettings } from './mitigations.ts'
-
-export type Pace = Pick<JobSettings, 'rate' | 'jobs'>
+export interface Pace {
+  /** This many jobs start each second. */
+  readonly rate: number
+  /** Each row has this many jobs. */
+  readonly jobs: number
+}
 
 export const CHOSEN_RATE_MAX = 300
 export const CHOSEN_RATE_MIN = 20

@@ -3,6 +3,9 @@
  * that it would be a failed job. A CPU time is null if the system cannot measure the CPU time of a thread.
  */
 
+/** In the simulation `distant`, a message between the client and a node takes this long, as one between nodes does. */
+export const DISTANT_CLIENT_MS = 0.2
+
 export interface JobFigures {
   readonly p50Ms: number | null
   /** The average number of 412 responses per job. */

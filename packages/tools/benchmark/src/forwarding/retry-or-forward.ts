@@ -1,14 +1,16 @@
 /** Answers the question "retry or forward?" with the figures that were measured at one lag. */
 
+import { DEFAULT_SERVER_CONFIG, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { count, joinWords, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded } from '../measuring/row.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { FORWARDED_WAIT_MS_MAX, listCaptions, nameMitigation } from './mitigations.ts'
+import { listCaptions, nameMitigation } from './row-names.ts'
 import type { FirstRead, FirstReadRow, JobsRow, LiveFigures } from './result.ts'
 import { formatJobTime } from './tables.ts'
 import { formatP99, markHeading, warnOfInvalid } from './validity.ts'
 
+const FORWARDED_WAIT_MS_MAX = DEFAULT_SERVER_CONFIG.replication.best_effort_wal_wait_duration / MICROS_PER_MS
 export const FORWARDING_WAIT: string = `A standby holds a forwarded response until it has caught up, for at most ${formatLag(FORWARDED_WAIT_MS_MAX)}.`
 const FORWARDING_RULE = 'The rule and its source: docs/vault/replication.md#forwarded-reply-wait'
 
@@ -73,18 +75,16 @@ export function tabulateRetryOrForward(
   ]
 }
 
-/** The conclusion quotes these mitigations, in this wording. */
-const QUOTED = {
-  go: "go (the Go client's retries)",
-  'fast-retry': 'fast-retry',
-  'new-token-forwarding': 'new-token-forwarding',
-}
+/** The conclusion quotes these mitigations, or all rows of a table that has only a few. */
+const QUOTED: readonly string[] = ['go', 'fast-retry', 'new-token-forwarding']
 
 /** States the result in words. If a mitigation fails jobs, their share replaces the median, which would hide them. */
 export function concludeFromMeasurement(firstRead: FirstRead, lagMs: number): string {
-  const rows = Object.entries(QUOTED).map(([name, wording]) => ({
-    ...findMeasuredRow(firstRead, lagMs, name),
-    wording,
+  const all = firstRead.rows.filter((row) => row.lagMs === lagMs).map((row) => ({ ...row, name: nameMitigation(row) }))
+  const quoted = all.filter(({ name }) => QUOTED.includes(name))
+  const rows = (all.length <= QUOTED.length || quoted.length === 0 ? all : quoted).map((row) => ({
+    ...row,
+    wording: row.name === 'go' ? "go (the Go client's retries)" : row.name,
   }))
   const failures = rows
     .filter(({ failed }) => failed > 0)
@@ -96,6 +96,8 @@ export function concludeFromMeasurement(firstRead: FirstRead, lagMs: number): st
     ...(failures.length === 0 ? [] : [joinWords(failures)]),
     ...(times.length === 0 ? [] : [`${failures.length === 0 ? 'the' : 'The'} median job took ${joinWords(times)}`]),
   ]
-  const { forwarded } = findMeasuredRow(firstRead, lagMs, 'new-token-forwarding')
-  return `At a lag of ${formatLag(lagMs)}, ${findings.join('. ')}. Forwarding sent ${formatShare(forwarded)} of these first reads to the active node.`
+  const forwarding = all.find(({ name }) => name === 'new-token-forwarding')
+  const load =
+    forwarding && ` Forwarding sent ${formatShare(forwarding.forwarded)} of these first reads to the active node.`
+  return `At a lag of ${formatLag(lagMs)}, ${findings.join('. ')}.${load ?? ''}`
 }

@@ -13,7 +13,7 @@ import {
 import { textTable, type Cell, type Column } from '@fourtwelve/text/table'
 import { tabulateCapacity } from './capacity-text.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { listCaptions, nameMitigation } from './mitigations.ts'
+import { listCaptions, nameMitigation } from './row-names.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
 import { concludeFromMeasurement, tabulateRetryOrForward } from './retry-or-forward.ts'

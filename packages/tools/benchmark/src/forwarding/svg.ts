@@ -1,6 +1,6 @@
 /** Provides the shapes and sizes that the parts of the chart share. All sizes are in pixels. */
 
-import { listCaptions } from './mitigations.ts'
+import { listCaptions } from './row-names.ts'
 
 export const CHART_WIDTH = 820
 export const MARGIN = 16

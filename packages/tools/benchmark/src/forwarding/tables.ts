@@ -7,11 +7,16 @@ import { CONNECTIONS } from '../measuring/load.ts'
 import { rounded, roundFigure, tableText, WIDTH, type Row } from '../measuring/row.ts'
 import { describeCapacity, formatCapacity } from './capacity-text.ts'
 import { formatLag, formatShare } from './figures.ts'
-import { DISTANT_CLIENT_MS } from './first-read.ts'
-import { explainGap } from './gaps.ts'
-import { listCaptions, nameMitigation } from './mitigations.ts'
+import { listCaptions, nameMitigation } from './row-names.ts'
 import { OWN_NAME } from './one-request.ts'
-import type { FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'
+import {
+  DISTANT_CLIENT_MS,
+  type FirstRead,
+  type FirstReadRow,
+  type Forwarding,
+  type RequestRow,
+  type TokenRow,
+} from './result.ts'
 import { formatP99, markHeading, warnOfInvalid, warnOfTail } from './validity.ts'
 
 /**
@@ -82,25 +87,18 @@ function formatTable<Item>(table: Table<Item>, width: number): string {
 }
 
 function describeFirstRead({ standbys, rate, jobs, rows }: FirstRead): Table<FirstReadRow> {
-  const causes = [...new Set(rows.flatMap((row) => explainGap(row)))]
-  const markOf = (cause: string): string => 'ab'.charAt(causes.indexOf(cause))
-  const listMarks = (row: FirstReadRow): string => explainGap(row).map(markOf).join('')
-  const marksWidth = Math.max(0, ...rows.map((row) => listMarks(row).length))
-  // Pads every cell of the column to leave room for the letters of the notes, so that the digits stay aligned.
-  const appendMarks = (text: string, marks: string): string =>
-    marksWidth === 0 ? text : `${text} ${marks.padEnd(marksWidth)}`
   return {
     items: rows,
     intro:
       'The first read with a new token, on a live cluster of fourtwelve. A job creates a token and reads with it. ' +
       `Each row has ${count(jobs, 'job')}, at ${rounded(rate)} a second, with ${count(standbys, 'standby')}. ` +
       'Times are in ms, and "never" means that too many jobs failed. "sim" is the p50 of the same jobs in a ' +
-      `simulation in which the client has a delay of ${DISTANT_CLIENT_MS} ms, with the letter of a note if the two differ. ` +
+      `simulation in which the client has a delay of ${DISTANT_CLIENT_MS} ms. ` +
       "The 412s and the active node's CPU time are averages for one job.",
     columns: {
       '': nameMitigation,
       p50: ({ p50Ms }) => formatJobTime(p50Ms),
-      [appendMarks('sim', '')]: (row) => appendMarks(formatJobTime(row.distant.p50Ms), listMarks(row)),
+      sim: ({ distant }) => formatJobTime(distant.p50Ms),
       p99: (row) => formatP99(row, formatJobTime),
       failed: ({ failed }) => formatShare(failed),
       '412s': ({ rejections }) => rejections.toFixed(2),
@@ -111,7 +109,7 @@ function describeFirstRead({ standbys, rate, jobs, rows }: FirstRead): Table<Fir
     groupOf: ({ lagMs }) => `Lag ${formatLag(lagMs)}`,
     below: (row) => listCaptions(nameMitigation(row)),
     whyInvalid: warnOfInvalid(rows),
-    notes: [...warnOfTail(rows), ...causes.map((cause) => `${markOf(cause)}: ${cause}`)],
+    notes: warnOfTail(rows),
   }
 }
 

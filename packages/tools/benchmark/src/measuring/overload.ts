@@ -1,15 +1,13 @@
 /** Detects whether the machine is too busy for the timings of a live cluster to be valid. */
 
-import type { Latencies } from './latencies.ts'
-
 /**
  * The delay in milliseconds above which the machine counts as overloaded. On a quiet machine, work that does not wait
  * for lag finishes a few milliseconds after it was scheduled.
  */
 export const DELAY_MS_MAX = 20
 /**
- * At most this share of the work in a `DelayTally` may be late. It is lower than the half that is allowed for whole
- * jobs, because a job wakes several threads in turn, and is late if any of them is.
+ * At most this share of the work in a `DelayTally` may be late. The share is low, because a job wakes several threads in
+ * turn, and is late if any of them is.
  */
 const LATE_SHARE_MAX = 0.1
 /** One stall of up to this many milliseconds is no overload, unless it delays most of the work. */
@@ -24,7 +22,7 @@ const WAIT_OVERHEAD = 0.1
 const SILENCE_MS_MAX = 2000
 
 /** Returns the time that the machine has added to the waits of a mitigation. */
-export const findDelay = (totalMs: number, waitedMs: number): number => totalMs - (1 + WAIT_OVERHEAD) * waitedMs
+const findDelay = (totalMs: number, waitedMs: number): number => totalMs - (1 + WAIT_OVERHEAD) * waitedMs
 
 export const disturbsP99 = (totalMs: number, waitedMs: number): boolean =>
   findDelay(totalMs, waitedMs) > P99_DELAY_MS_MAX
@@ -35,12 +33,6 @@ export const STALL_WARNING: string = `A server sent no response for over ${SILEN
 
 export const OVERLOAD_WARNING: string =
   'This machine did not keep up with the jobs, so the figures are not valid. Measure on a quiet machine, or lower the rate.'
-
-/**
- * Whether the delays of whole jobs show an overloaded machine. Each delay is the time from the scheduled start of a job
- * to its end, and must not include any wait for lag.
- */
-export const isOverloaded = (delays: Latencies): boolean => (delays.percentile(50) ?? 0) > DELAY_MS_MAX
 
 export interface Span {
   readonly fromMs: number
