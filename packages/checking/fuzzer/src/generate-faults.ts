@@ -79,9 +79,10 @@ type Sequence = (dice: Dice, standbys: number) => readonly FileRow[]
 
 const SEQUENCES: Readonly<Partial<Record<FaultName, readonly Sequence[]>>> = {
   hold: [heldReturn],
-  cut: [partition],
-  kill: [failover, powerFailure, heldReturn],
-  'step-down': [failover],
+  cut: [partition, staleCandidate],
+  kill: [failover, powerFailure, heldReturn, staleCandidate],
+  restart: [staleCandidate],
+  'step-down': [failover, staleCandidate],
   promote: [promotion],
   restore: [restoredBackup],
 }
@@ -115,6 +116,23 @@ function failover(dice: Dice): readonly FileRow[] {
     { cut: 'active->standby', for: dice.pick(['1s', '3s']) },
     { put: 'secret/data/b', node: 'active', body: { data: { v: dice.between(1, 99) } } },
     { kill: 'active', for: '3s' },
+    { wait_until: 'active' },
+    { get: 'secret/data/b', node: 'active' },
+  ]
+}
+
+/**
+ * Returns steps that kill the active node after `n1` has missed a write. The other standbys are cut off from each
+ * other, so that `n1` asks for their votes first. They must refuse.
+ */
+function staleCandidate(dice: Dice, standbys: number): readonly FileRow[] {
+  const others = standbysOf(standbys).slice(1)
+  return [
+    { cut: 'n0->n1', for: '6s' },
+    { put: 'secret/data/b', node: 'active', body: { data: { v: dice.between(1, 99) } } },
+    ...others.flatMap((from, at) => others.slice(at + 1).map((to) => ({ cut: `${from}->${to}`, for: '6s' }))),
+    { kill: 'n0', for: '6s' },
+    { wait: '6s' },
     { wait_until: 'active' },
     { get: 'secret/data/b', node: 'active' },
   ]

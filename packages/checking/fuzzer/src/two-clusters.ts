@@ -36,7 +36,7 @@ export function inTwoClusters(dice: Dice, file: ScenarioFile): ScenarioFile {
     ...file,
     topology: { clusters: Object.fromEntries(NAMES.map((name) => [name, { standbys }])) },
     lag: { ...lagByLink(file.lag), links: { ...linksIn(file.lag, 'east/'), [LINK]: generateLag(dice) } },
-    ...(steps === undefined ? {} : { steps: withNewRoles(dice, steps.flatMap(placed)) }),
+    ...(steps === undefined ? {} : { steps: withNewRoles(dice, withHeldLink(dice, steps.flatMap(placed))) }),
     ...(clients === undefined
       ? {}
       : {
@@ -79,14 +79,41 @@ function linkFaultRow(dice: Dice): FileRow {
   return { at: dice.pick(['200ms', '700ms']), for: dice.pick(['300ms', '1s']), do: name, target: LINK, ...parameters }
 }
 
+const writeInPrimary = (dice: Dice, path: string): FileRow => ({
+  put: path,
+  node: 'east/active',
+  body: { data: { v: dice.between(1, 99) } },
+})
+
+/**
+ * Usually inserts steps in which the secondary gets a request with the index of a write that it has not copied yet,
+ * and then copies several writes at once. Chance alone creates this situation in less than 1% of the scenarios.
+ */
+function withHeldLink(dice: Dice, steps: readonly FileRow[]): readonly FileRow[] {
+  if (dice.happens(0.25)) return steps
+  const read = { get: 'secret/data/b', node: dice.pick(['west/active', 'west/standby']), index: 'copied' }
+  return steps.toSpliced(
+    dice.between(0, Math.floor(steps.length / 2)),
+    0,
+    { hold: LINK },
+    { ...writeInPrimary(dice, 'secret/data/b'), save: { copied: 'index' } },
+    writeInPrimary(dice, 'secret/data/c'),
+    read,
+    { release: LINK },
+    { wait: dice.pick(['300ms', '3s']) },
+    read,
+  )
+}
+
 /**
  * Sometimes inserts a promotion or a switchover. It goes into the script's second half, because less can be checked
- * afterward.
+ * afterward. A write comes first, so that the promoted cluster has something to lose.
  */
 function withNewRoles(dice: Dice, steps: readonly FileRow[]): readonly FileRow[] {
-  if (dice.happens(0.6)) return steps
+  if (dice.happens(0.5)) return steps
   const at = dice.between(Math.floor(steps.length / 2), steps.length)
-  return [...steps.slice(0, at), ...dice.pick([promotion, switchover])(), ...steps.slice(at)]
+  const write = [writeInPrimary(dice, 'secret/data/c'), { wait: dice.pick(['1ms', '1s', '4s', '4s']) }]
+  return steps.toSpliced(at, 0, ...write, ...dice.pick([promotion, switchover])())
 }
 
 /** Returns a step that injects a fault into the link between the clusters, or occasionally changes a paths filter. */

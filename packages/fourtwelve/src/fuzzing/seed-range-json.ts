@@ -10,7 +10,7 @@ import { z } from 'zod'
 import { findOldestVersion, PART_FIELDS, type Part, type PartFormat } from '../shards/part.ts'
 
 /** Raise this number when a release changes how seeds are drawn, run or judged, so that saved seeds are run again. */
-export const SEED_RANGE_VERSION = 3
+export const SEED_RANGE_VERSION = 4
 
 export type SeedFinding = Omit<FuzzFinding, 'kind' | 'stillViolated'>
 
@@ -25,7 +25,7 @@ interface Violations {
 export interface SeedRangeJson extends Part {
   readonly kind: 'fuzz'
   /** All formats have the same fields. */
-  readonly version: 1 | 2 | 3
+  readonly version: 1 | 2 | 3 | 4
   /** The name of the injected mutant, or null for the unmodified node. */
   readonly mutant: string | null
   /** The whole range of seeds, across all shards. */
@@ -98,7 +98,7 @@ const count = z.int().min(0)
 const seedRange: z.ZodType<SeedRangeJson> = z.object({
   kind: z.literal('fuzz'),
   ...PART_FIELDS,
-  version: z.literal([1, 2, 3]),
+  version: z.literal([1, 2, 3, 4]),
   mutant: z.string().nullable(),
   seeds: z.object({ from: count, to: count }),
   scenarios: count,

@@ -1,0 +1,52 @@
+/** Runs the commands that take long with their defaults. Other tests shorten them with flags, such as `--seeds`. */
+
+import { ALL_MUTANTS } from '@fourtwelve/mutants'
+import { startCluster } from 'fourtwelve'
+import { fileURLToPath } from 'node:url'
+import { expect, onTestFinished, test } from 'vitest'
+import { createFolder } from '../../../../test/kit/folders.ts'
+import { launchForTest, type Environment } from '../../../../test/kit/programs.ts'
+
+const COMMAND = fileURLToPath(new URL('../../launch.js', import.meta.url))
+
+/** Returns a function that runs the command in a new folder, expects the exit code 0, and returns the output. */
+function prepare(variables: Environment = {}): (line: string) => Promise<string> {
+  const cwd = createFolder('fourtwelve-defaults-')
+  const env = { PATH: process.env['PATH'], HOME: cwd, ...variables }
+  return async (line) => {
+    const { code, out, errors } = await launchForTest([process.execPath, COMMAND, ...line.split(' ')], { cwd, env }).ended
+    expect(code, `${line}\n${errors}${out}`).toBe(0)
+    return out
+  }
+}
+
+test('`mutants` catches every mutant within half of its seeds', async () => {
+  const { mutants } = JSON.parse(await prepare()('mutants --json'))
+  expect(mutants).toHaveLength(ALL_MUTANTS.length)
+  // A mutant that needs more seeds may well be missed after the next change to the generator.
+  expect(mutants.filter(({ seed }: { seed: number }) => !(seed <= 125))).toEqual([])
+})
+
+test.each([
+  ['fuzz', /^PASS /m],
+  ['compare', /^Recommended/m],
+  ['sweep --over lag=500ms..6s', /^go /m],
+])('`%s` works without a file', async (line, expected) => {
+  expect(await prepare()(line)).toMatch(expected)
+})
+
+test.each([
+  ['run', /^PASS /m],
+  ['fuzz', /^PASS /m],
+  ['compare', /^Recommended/m],
+])('`%s` accepts the file that `init` writes', async (command, expected) => {
+  const run = prepare()
+  await run('init')
+  expect(await run(`${command} scenario.yaml`)).toMatch(expected)
+})
+
+test('`probe` measures the lag of a cluster', async () => {
+  const cluster = await startCluster({ standbys: 1, lag: '400ms' })
+  onTestFinished(() => cluster.stop())
+  expect(await prepare({ VAULT_TOKEN: cluster.token })(`probe ${cluster.addresses.join(' ')}`)).toContain('fourtwelve compare --lag')
+})
