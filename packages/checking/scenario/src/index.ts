@@ -13,7 +13,8 @@ export {
   parseServeConfig,
   type ParsedLag,
 } from './parse/parse-serve-config.ts'
-export { SERVE_CLUSTERS_MAX, serveTopology, type ServeConfig } from './schema/serve-config.ts'
+export { SERVE_CLUSTERS_MAX, serveTopology } from './model/serve-topology.ts'
+export type { ServeConfig } from './schema/serve-config.ts'
 export { LAG_ERRORS_MAX } from './schema/lag-errors.ts'
 export { DEFAULT_DELAYS } from './schema/scenario-file.ts'
 export { STANDBYS_MAX } from './schema/topology.ts'

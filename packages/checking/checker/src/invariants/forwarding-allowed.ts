@@ -104,7 +104,8 @@ const TRANSIT_KEY = /(?<!\/(?:meta)?data(?:\/.*)?)\/(?:keys|backup|export\/[^/]+
 function checkWrite(call: CallRecord, reply: ReplyRecord): Problem {
   if (!isRead(call)) return null
   if (!TRANSIT_KEY.test(call.path)) return `a ${call.method} writes nothing`
-  // A node that lags also forwards the read if the key has just been rotated, and then nothing is stored.
+  // A forwarded read of a transit key that stored nothing is no violation. A lagging standby may have seen a rotation
+  // as due that the active node had already made.
   return checkStored(call, reply) === null ? null : 'unknown'
 }
 

@@ -1,6 +1,7 @@
 /** The snippets for the Go client, and for programs that are built on it. */
 
-import { ONE_PROCESS, type Snippet } from './snippet.ts'
+import { ONE_PROCESS } from './index-caveats.ts'
+import type { Snippet } from './snippet.ts'
 
 const TESTED = 'with the Go client 1.23'
 

@@ -1,6 +1,7 @@
 /** The snippets for OpenBao's clients. */
 
-import { ONE_PROCESS, type Snippet } from './snippet.ts'
+import { ONE_PROCESS } from './index-caveats.ts'
+import type { Snippet } from './snippet.ts'
 
 const REAL = 'on three nodes of OpenBao 2.7'
 

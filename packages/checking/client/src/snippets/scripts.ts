@@ -1,6 +1,7 @@
 /** The snippets for Python, Ruby and shell scripts. */
 
-import { ONE_PROCESS, type Snippet } from './snippet.ts'
+import { ONE_PROCESS } from './index-caveats.ts'
+import type { Snippet } from './snippet.ts'
 
 /**
  * These snippets modify the session that hvac has created. Given a new session, hvac would ignore the user's private

@@ -21,8 +21,9 @@ export const findClaimOfJob = ({ given }: Scenario): string | undefined =>
     .find((claim) => CLAIM_OF_A_JOB.test(claim))
 
 /**
- * Makes every login change its alias if a role stores a per-job claim. A scenario has one JWT for all jobs, so the
- * switch `alias_metadata` must stand in for the differing claims.
+ * Makes every login write its entity alias, if a role stores a claim that differs for each job, such as a job's ID.
+ * Real jobs cause that write with their own JWTs. A scenario has only one JWT for all jobs, so it sets the switch
+ * `alias_metadata` instead.
  */
 export const modelClaimsOfJobs = (scenario: Scenario): Scenario =>
   findClaimOfJob(scenario) === undefined ? scenario : inferSwitch(scenario, 'alias_metadata', 'always-new')

@@ -3,11 +3,12 @@
  * nested.
  */
 
-import { oneCluster, type Topology, type LagPlan } from '@fourtwelve/runtime-contract'
-import { clusterName, fitServerToVersion, seconds, type ServerConfig } from '@fourtwelve/protocol'
+import type { Topology, LagPlan } from '@fourtwelve/runtime-contract'
+import { fitServerToVersion, seconds, type ServerConfig } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import type { SchemaContext } from './context.ts'
 import type { Given, Scenario } from '../model/scenario.ts'
+import { CLUSTER_NAMES, DEFAULT_SERVE_STANDBYS, SERVE_CLUSTERS_MAX, serveTopology } from '../model/serve-topology.ts'
 import { refuseClusters, refuseOtherDialect } from './dialect-settings.ts'
 import { given, NOTHING_GIVEN } from './given.ts'
 import { lagPlan, unlistedClusterLinks } from './lag.ts'
@@ -26,20 +27,8 @@ export interface ServeConfig {
   readonly values?: Scenario['values']
 }
 
-/** The default gives three nodes, the smallest cluster that survives the loss of one. */
-export const DEFAULT_SERVE_STANDBYS = 2
-/**
- * The names that `serve` gives to several clusters. The first is the primary, and the others are its performance
- * secondaries.
- */
-const CLUSTER_NAMES = ['east', 'west', 'north', 'south'] as const
-export const SERVE_CLUSTERS_MAX: number = CLUSTER_NAMES.length
 const CLUSTERS_HELP = `Clusters with performance replication: ${CLUSTER_NAMES.join(', ')}. Default 1, which has no name.`
 
-export function serveTopology(clusters: number, standbys: number): Topology {
-  const [first, ...others] = CLUSTER_NAMES.slice(0, clusters).map((name) => ({ name: clusterName(name), standbys }))
-  return first === undefined || others.length === 0 ? oneCluster(standbys) : [first, ...others]
-}
 /** Returns the default lag of `serve`, which is that of a healthy Raft cluster. */
 const raftLag = (topology: Topology): LagPlan => ({
   default: { kind: 'raft' },

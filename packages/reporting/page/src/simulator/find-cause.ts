@@ -44,8 +44,9 @@ const curesMost = (before: Recording, after: Recording): boolean =>
   measureProblems(before) > 0 && measureProblems(after) <= measureProblems(before) * REMAINING_SHARE_MAX
 
 /**
- * Names the lag or the faults if their removal cures most problems of the run, or most of those that remain after the
- * other cause has been removed.
+ * Finds the cause of a run's problems by simulating it again without the lag, without the faults, and without both. The
+ * lag or the faults are a cause if removing them cures most problems, either of the original run or of the run without
+ * the other cause.
  */
 function testCause(scenario: Scenario, recording: Recording): Cause {
   const suspects = listSuspects(scenario)

@@ -33,7 +33,10 @@ export function stepsOf(requests: readonly RecordedRequest[]): readonly Step[] {
   })
 }
 
-/** Unlike `isReadMethod`, this test counts HEAD as a write, so that a saved history keeps its timeline. */
+/**
+ * Returns whether the timeline shows a request as a write. HEAD counts as one here, unlike in `isReadMethod`, so that
+ * the timeline of a saved history does not change.
+ */
 const isWrite = ({ method }: RecordedRequest): boolean => method !== 'GET' && method !== 'LIST'
 export const isLogin = ({ path }: RecordedRequest): boolean => /^auth\/.+\/login(\/|$)/.test(path)
 

@@ -181,8 +181,9 @@ const needsRetry = (exchange: Exchange): boolean =>
   exchange.kind === 'status' ? [0, 502].includes(exchange.status) : isFailure(exchange)
 
 /**
- * Whether the next request with this method and path is probably another one, so that it need not wait. That is so
- * after a refused login, which may be followed by one for another role, and after an error that the baseline has too.
+ * Returns whether a client is not expected to retry after this failure. Its next request with the same method and path
+ * then counts as new, and may follow without a wait. That applies to a refused login, because the client may try
+ * another role, and to an error that the request also gets without faults.
  */
 function isFinalFailure(exchange: Exchange): boolean {
   const usual = exchange.position?.usual

@@ -140,8 +140,9 @@ function compareLines(
 const hasSecret = ({ slots }: Template): boolean => slots.some(({ isSecret }) => isSecret)
 
 /**
- * Selects the secrets of a line that have become empty and, if the line has a label, those that one word has replaced.
- * Several words may be a message, and so may a word in place of a plain word, as in "sync enabled" and "sync skipped".
+ * Selects the places in a printed line at which the client has used a substitute for a secret. In `password: null`, the
+ * label shows that the single word is a substitute. In a line without a label, only an empty value counts. Several
+ * words may be a message, and so may a word that replaces a plain word, as when "sync enabled" becomes "sync skipped".
  */
 function selectHarmful(
   filled: readonly FilledSlot[],

@@ -16,7 +16,10 @@ const START_ERROR_MS = 10
 export interface Delay {
   /** This is the part of the gaps between the requests that does not count as a wait. */
   readonly ms: number
-  /** The doubt replaces a pass if delays explain the gaps. The client does not fail, since a delay can hide a wait. */
+  /**
+   * The verdict to give instead of a pass, if slow processes alone could explain the gaps between the requests. That
+   * verdict is not a failure, because the client may also have waited.
+   */
   readonly doubt: Omit<Verdict, 'met'> | null
 }
 

@@ -66,8 +66,8 @@ export class RelatedWrites {
       if (subject === request.token && this.#log.detailsAt(request.row).isTokenKnown)
         return [{ row: before.row, subject, age, isClose: false }]
       const isRare = age <= CLOSE.timeMax && age * total <= CLOSE.shareMax * this.#logTime
-      // A recent write of the exact path or name is close even if such writes are frequent. For example, a rotation
-      // explains a failed decryption even if the key is rotated all the time.
+      // A write just before the request, to the same path or name, counts as a likely cause even if such writes are
+      // frequent. For example, a rotation explains a failed decryption even if the key is rotated all the time.
       const isJustChanged = typeof subject === 'number' && before.operation !== request.operation && age <= CLOSE.time
       return [{ row: before.row, subject, age, isClose: isRare || isJustChanged }]
     })

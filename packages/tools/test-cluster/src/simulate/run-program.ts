@@ -186,7 +186,7 @@ function exposeCluster(
   )
   return {
     ...methods,
-    // On a live cluster, the program's connections to the node have closed when these methods return.
+    // `kill` and `restart` wait until the program's connections to the node have closed, as they do on a live cluster.
     kill: (...given) => methods.kill(...given).finally(waitForClosingSockets),
     restart: (...given) => methods.restart(...given).finally(waitForClosingSockets),
     ...createCommittedReaders(simulation),
