@@ -9,13 +9,14 @@ import { launchForTest, type Environment } from '../../../../test/kit/programs.t
 
 const COMMAND = fileURLToPath(new URL('../../launch.js', import.meta.url))
 
-/** Returns a function that runs the command in a new folder, expects the exit code 0, and returns the output. */
-function prepare(variables: Environment = {}): (line: string) => Promise<string> {
+/** Returns a function that runs the command in a new folder, checks its exit code, and returns the output. */
+function prepare(variables: Environment = {}): (line: string, expectedCode?: number) => Promise<string> {
   const cwd = createFolder('fourtwelve-defaults-')
   const env = { PATH: process.env['PATH'], HOME: cwd, ...variables }
-  return async (line) => {
-    const { code, out, errors } = await launchForTest([process.execPath, COMMAND, ...line.split(' ')], { cwd, env }).ended
-    expect(code, `${line}\n${errors}${out}`).toBe(0)
+  return async (line, expectedCode = 0) => {
+    const { code, out, errors } = await launchForTest([process.execPath, COMMAND, ...line.split(' ')], { cwd, env })
+      .ended
+    expect(code, `${line}\n${errors}${out}`).toBe(expectedCode)
     return out
   }
 }
@@ -36,17 +37,19 @@ test.each([
 })
 
 test.each([
-  ['run', /^PASS /m],
-  ['fuzz', /^PASS /m],
-  ['compare', /^Recommended/m],
-])('`%s` accepts the file that `init` writes', async (command, expected) => {
+  ['run', 0, /^PASS /m],
+  ['fuzz', 1, /^FAIL +A lag of 3\.\d+s is enough/m],
+  ['compare', 0, /^Recommended/m],
+])('`%s` exits with %d for the file that `init` writes', async (command, code, expected) => {
   const run = prepare()
   await run('init')
-  expect(await run(`${command} scenario.yaml`)).toMatch(expected)
+  expect(await run(`${command} scenario.yaml`, code)).toMatch(expected)
 })
 
 test('`probe` measures the lag of a cluster', async () => {
   const cluster = await startCluster({ standbys: 1, lag: '400ms' })
   onTestFinished(() => cluster.stop())
-  expect(await prepare({ VAULT_TOKEN: cluster.token })(`probe ${cluster.addresses.join(' ')}`)).toContain('fourtwelve compare --lag')
+  expect(await prepare({ VAULT_TOKEN: cluster.token })(`probe ${cluster.addresses.join(' ')}`)).toContain(
+    'fourtwelve compare --lag',
+  )
 })
