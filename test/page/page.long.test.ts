@@ -8,7 +8,7 @@ import type { Locator, Page } from 'playwright-core'
 import { describe, expect, it } from 'vitest'
 import { command } from '../../packages/fourtwelve/test/memory-io.ts'
 import { startIn } from '../../packages/fourtwelve/test/start-process.ts'
-import { formatJobTime, formatLag, formatShare } from '../../packages/reporting/page/dist/frame/format.js'
+import { formatJobTime, formatLag, formatSpacedShare } from '../../packages/reporting/page/dist/frame/format.js'
 import { accessibilityProblems, badLabels, hasBrowser } from './browser.ts'
 import { REFERENCE_FIGURES, REFERENCE_LAGS } from './reference-figures.ts'
 import { REPORT, saveViews, settled } from './saved-views.ts'
@@ -112,7 +112,7 @@ async function compare(lag: string, file: readonly string[] = []): Promise<Figur
       [
         ...[row.failed, row.old_value].map((jobs) => (jobs === 0 ? `none of ${row.jobs}` : `${jobs}`)),
         time(row.job_time_ms.p95),
-        formatShare(row.active_busy),
+        formatSpacedShare(row.active_busy),
       ],
     ]),
   )
@@ -361,9 +361,9 @@ describe.skipIf(!hasBrowser())('the page', () => {
         const shown = page.locator('.group tr').filter({ has: page.getByText(row.mitigation, { exact: true }) })
         const cells = (await shown.locator('td:not(.axis, .small-picture)').allInnerTexts()).map((text) => text.trim())
         const shares = [row.failed_share, row.old_value_share].map((share) =>
-          share === 0 ? `none of ${row.jobs}` : formatShare(share),
+          share === 0 ? `none of ${row.jobs}` : formatSpacedShare(share),
         )
-        expect(cells.toSpliced(2, 1), row.mitigation).toEqual([...shares, formatShare(row.active_busy)])
+        expect(cells.toSpliced(2, 1), row.mitigation).toEqual([...shares, formatSpacedShare(row.active_busy)])
       }
     }
 

@@ -1,6 +1,7 @@
 /** The result of `npm run bench:twin`, as the terminal and the manual show it. */
 
 import { shareInterval } from '@fourtwelve/comparison'
+import { formatShare } from '@fourtwelve/text'
 import type { Counts } from './twin-jobs.ts'
 import type { Counted } from './twin-traffic.ts'
 
@@ -31,8 +32,7 @@ export const measureSpread = (counts: Counts): number =>
 const measureError = ({ predicted, measured }: TwinRow): number =>
   Math.max(...PARTS.map((part) => Math.abs(predicted[part] / predicted.jobs - measured[part] / measured.jobs)))
 
-const formatShare = (part: number, jobs: number): string =>
-  part === 0 ? '0' : `${((100 * part) / jobs).toFixed(part * 100 < jobs ? 1 : 0)}%`
+const formatCell = (part: number, jobs: number): string => (part === 0 ? '0' : formatShare(part / jobs))
 
 const TITLES = ['failed', 'real', 'stale', 'real', 'jobs', 'off by']
 const NAME_WIDTH = 34
@@ -43,7 +43,7 @@ const formatLine = (name: string, cells: readonly string[]): string =>
 
 function formatRow(row: TwinRow): string {
   const { mitigation, predicted, measured } = row
-  const shares = PARTS.flatMap((part) => [predicted, measured].map((counts) => formatShare(counts[part], counts.jobs)))
+  const shares = PARTS.flatMap((part) => [predicted, measured].map((counts) => formatCell(counts[part], counts.jobs)))
   return formatLine(mitigation, [...shares, String(measured.jobs), (100 * measureError(row)).toFixed(1)])
 }
 
@@ -83,7 +83,7 @@ export function formatImportedTwin({ server, rows }: ImportedTwin): string {
     Math.abs(predicted.wrong / predicted.jobs - measured.wrong / measured.jobs)
   const lines = rows.map((row) => {
     const { title, predicted, measured, logged } = row
-    const shares = [predicted, measured].map(({ wrong, jobs }) => formatShare(wrong, jobs))
+    const shares = [predicted, measured].map(({ wrong, jobs }) => formatCell(wrong, jobs))
     const counts = [measured.jobs, measured.wrong, logged].map(String)
     return formatLine(title, [...shares, ...counts, (100 * findError(row)).toFixed(1)])
   })

@@ -21,6 +21,7 @@ export {
   type Section,
   type Status,
 } from './layout.ts'
+export { formatShare } from './share.ts'
 export { shellQuote } from './shell-quote.ts'
 export {
   count,

@@ -1,6 +1,7 @@
 /** Defines the figures that are compared with a baseline, and how much worse each may be. */
 
 import { formatMeasuredTime } from '@fourtwelve/scenario'
+import { formatShare } from '@fourtwelve/text'
 
 /** Maps the name of each figure in JSON to its names in text and in `--tolerance`. */
 export const FIGURES = {
@@ -50,10 +51,11 @@ export const isOk = ({ outcome }: FigureChange): boolean => outcome === 'ok'
 export const findCounterpart = (change: FigureChange, others: readonly FigureChange[]): FigureChange | undefined =>
   others.find(({ client, figure }) => client === change.client && figure === change.figure)
 
+/** Formats a relative change or a tolerance, which can be negative, unlike a share. */
 export const formatPercent = (share: number): string => `${Number((100 * share).toPrecision(3))}%`
 
 export function formatFigure(figure: Figure, value: number | null): string {
   if (value === null) return 'never'
   if (figure.endsWith('_ms')) return formatMeasuredTime(Number((1000 * value).toPrecision(3)))
-  return figure.endsWith('_share') ? formatPercent(value) : `${Number(value.toPrecision(3))}/job`
+  return figure.endsWith('_share') ? formatShare(value, 3) : `${Number(value.toPrecision(3))}/job`
 }

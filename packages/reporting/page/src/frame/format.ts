@@ -1,6 +1,7 @@
 /** Formats times and percentages for the pages. */
 
 import { formatClockTime, LONG_RUN, MICROS_PER_MS, milliseconds } from '@fourtwelve/protocol'
+import { formatShare } from '@fourtwelve/text'
 
 export const isLongRun = (ms: number): boolean => ms * MICROS_PER_MS >= LONG_RUN
 
@@ -27,8 +28,5 @@ export function formatLag(ms: number): string {
 /** A round time, as on an axis: `10 ms`, `2 s`. */
 export const formatRoundTime = (ms: number): string => (ms < 1000 ? `${ms} ms` : `${ms / 1000} s`)
 
-/** Formats a share as a percentage. As in `compare`, nothing is rounded to 0 % or 100 %. */
-export function formatShare(share: number): string {
-  const whole = Math.round(share * 100)
-  return share < 0.01 ? `${Number((share * 100).toPrecision(1))} %` : `${share < 1 ? Math.min(99, whole) : whole} %`
-}
+/** Formats a share as `28 %`, because pages put a space before every unit. */
+export const formatSpacedShare = (share: number): string => formatShare(share).replace('%', ' %')

@@ -1,7 +1,7 @@
 /** The cells that all tables of mitigations share: a chart over the lag, and four figures at one lag. */
 
 import type { JSX } from 'preact'
-import { formatJobTime, formatShare } from '../frame/format.ts'
+import { formatJobTime, formatSpacedShare } from '../frame/format.ts'
 import type { LagControl } from './lag-control.ts'
 import { countOutdated, type WrongJobs } from '../frame/fates.ts'
 import { Strip, type StripProps } from './strip.tsx'
@@ -57,7 +57,7 @@ function BusyCell(props: Omit<FigureCellsProps, 'time'>): JSX.Element {
   return (
     <td class={overloaded === null ? undefined : 'old'}>
       <span class="unit">active node </span>
-      <Figure text={busy === null ? '–' : formatShare(busy)} isEstimate={isEstimate} />
+      <Figure text={busy === null ? '–' : formatSpacedShare(busy)} isEstimate={isEstimate} />
       <span class="unit"> busy</span>
       {overloaded === null ? <ShareBar share={busy ?? 0} /> : <span class="missed"> ({overloaded} is full)</span>}
     </td>

@@ -3,7 +3,7 @@
 import { joinWords } from '@fourtwelve/text'
 import type { JSX } from 'preact'
 import { Badge } from './advice.tsx'
-import { formatShare } from '../frame/format.ts'
+import { formatSpacedShare } from '../frame/format.ts'
 import { useWidth } from '../frame/use-width.ts'
 import { listAnswers, type Answer } from '../simulator/answers.ts'
 import { FigureCells, FigureHeads, StripCell } from '../lag/figure-cells.tsx'
@@ -108,7 +108,7 @@ function AnswerRow({ answer, state, width }: AnswerRowProps): JSX.Element {
           {...figures}
           {...figures.weighed}
           hasHandOver={state.recorded.value.hasHandOver === true}
-          format={figures.weighed === undefined ? String : formatShare}
+          format={figures.weighed === undefined ? String : formatSpacedShare}
           isEstimate={!hasResult(sweep, answer.key, state.lag.value)}
         />
       )}

@@ -5,7 +5,7 @@ import type { RefCallback, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { keepUnits } from '../frame/keep-units.tsx'
 import { Badge, Cost, Snippets } from '../playground/advice.tsx'
-import { formatRoundTime, formatShare } from '../frame/format.ts'
+import { formatRoundTime, formatSpacedShare } from '../frame/format.ts'
 import { endsTooEarly } from '../timeline/fit-window.ts'
 import { SMALL } from '../timeline/geometry.ts'
 import { Timeline } from '../timeline/timeline.tsx'
@@ -176,7 +176,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
         <FigureCells
           {...state.figuresOf(row)}
           hasHandOver={state.data.hasHandOver}
-          format={formatShare}
+          format={formatSpacedShare}
           isEstimate={state.isEstimate(row)}
         />
       </tr>

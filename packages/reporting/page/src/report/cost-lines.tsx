@@ -1,7 +1,7 @@
 /** Draws what a mitigation costs over the range of a sweep. */
 
 import type { JSX } from 'preact'
-import { formatShare, formatTime } from '../frame/format.ts'
+import { formatSpacedShare, formatTime } from '../frame/format.ts'
 import type { ComparedRow, CurvePoint } from './comparison-data.ts'
 
 interface CostFigure {
@@ -12,7 +12,7 @@ interface CostFigure {
 
 const FIGURES: readonly CostFigure[] = [
   { key: 'time', title: 'p95', format: formatTime },
-  { key: 'load', title: 'load', format: formatShare },
+  { key: 'load', title: 'load', format: formatSpacedShare },
   { key: 'maxRate', title: 'highest rate', format: (rate) => `${rate} jobs/s` },
 ]
 

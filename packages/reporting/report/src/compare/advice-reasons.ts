@@ -22,10 +22,9 @@ import {
   type Recommendation,
 } from '@fourtwelve/comparison'
 import { formatDuration } from '@fourtwelve/protocol'
-import { joinWords } from '@fourtwelve/text'
+import { formatShare, joinWords } from '@fourtwelve/text'
 import { describeCure, describeLoggedHarm, listHarmlessRisks } from './advice-gaps.ts'
 import { describeClientDelay, nameSampled, type ComparisonReport } from './comparison-report.ts'
-import { percent } from './comparison-rows.ts'
 import { isRefutedByLog } from './own-clients.ts'
 
 /**
@@ -39,7 +38,7 @@ function describeHarm(totals: JobTotals): string {
   return joinWords(
     shares
       .filter(([share]) => share > 0)
-      .map(([share, verb], at) => `${percent(share)} ${at === 0 ? 'of the jobs ' : ''}${verb}`),
+      .map(([share, verb], at) => `${formatShare(share)} ${at === 0 ? 'of the jobs ' : ''}${verb}`),
   )
 }
 
@@ -136,6 +135,6 @@ export function listAlternatives(report: ComparisonReport, recommendation: Recom
     lines.push(`If your jobs only log in and read: ${isBaseline(readOnlyFix) ? 'no change' : readOnlyFix.name}`)
   if (keepsReads !== null) lines.push(`To keep reads on the standbys: ${nameAlternative(keepsReads)}`)
   if (whenBusy !== null && keepsReads === null)
-    lines.push(`If the active node is over ${percent(BUSY_MAX)} busy: ${nameAlternative(whenBusy)}`)
+    lines.push(`If the active node is over ${formatShare(BUSY_MAX)} busy: ${nameAlternative(whenBusy)}`)
   return lines
 }

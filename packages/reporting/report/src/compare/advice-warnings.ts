@@ -13,9 +13,8 @@ import {
   type Recommendation,
   type Workload,
 } from '@fourtwelve/comparison'
-import { count } from '@fourtwelve/text'
+import { count, formatShare } from '@fourtwelve/text'
 import type { ComparisonReport } from './comparison-report.ts'
-import { percent } from './comparison-rows.ts'
 import { listOpenBaoWarnings } from './openbao-warnings.ts'
 import { listServerWarnings } from './server-warnings.ts'
 import { needsRepair } from './unhealthy-lag.ts'
@@ -53,7 +52,7 @@ export function listWarnings(
     obstacle === null ? '' : `You may not be able to follow this: ${obstacle}.`,
     failsFromFaults === undefined || best.totals.failed === 0
       ? ''
-      : `Even without the usual lag, the faults in the file make ${percent(failedShare(failsFromFaults))} of today's jobs fail.`,
+      : `Even without the usual lag, the faults in the file make ${formatShare(failedShare(failsFromFaults))} of today's jobs fail.`,
     mayLackEntity(best, scenario) ? ENTITY_WARNING : '',
     isFragile ? STALLS_REMARK : '',
     losesSecretIds
@@ -63,7 +62,7 @@ export function listWarnings(
       ? `${busy > 1 || busy >= best.totals.standbyLoad ? 'The active node' : 'A standby'} is overloaded, so jobs will take longer than shown, or time out. Give it more cores or less work.`
       : '',
     busy > BUSY_MAX && busy <= 1
-      ? `The active node is over ${percent(BUSY_MAX)} busy, so mitigations that send it every request are ranked last.`
+      ? `The active node is over ${formatShare(BUSY_MAX)} busy, so mitigations that send it every request are ranked last.`
       : '',
     outOfReach === null
       ? ''

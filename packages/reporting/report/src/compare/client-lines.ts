@@ -8,10 +8,9 @@ import {
   type JobTotals,
   outdatedShare,
 } from '@fourtwelve/comparison'
-import type { TextStyle } from '@fourtwelve/text'
+import { formatShare, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import type { ComparisonReport } from './comparison-report.ts'
-import { percent } from './comparison-rows.ts'
 
 const SHARES: readonly Column[] = [
   { title: 'failed', align: 'right' },
@@ -41,7 +40,7 @@ export function clientCells({ results, scenario }: ComparisonReport): readonly (
 }
 
 const shares = (totals: JobTotals): readonly string[] =>
-  [failedShare(totals), outdatedShare(totals)].map((share) => (share === 0 ? `0/${totals.jobs}` : percent(share)))
+  [failedShare(totals), outdatedShare(totals)].map((share) => (share === 0 ? `0/${totals.jobs}` : formatShare(share)))
 
 function helpCells({ program, setting, withSetting, safeWith }: ClientResult): readonly string[] {
   if (safeWith === 'setting' && setting !== null && withSetting !== null) return [setting, ...shares(withSetting)]

@@ -26,7 +26,7 @@ import {
 } from '@fourtwelve/comparison'
 import { dialectOf, formatDuration, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
-import { count, joinWords } from '@fourtwelve/text'
+import { count, formatShare, joinWords } from '@fourtwelve/text'
 import { conclude, assessLimit, type Conclusion, type LimitFinding, type Standing } from './advice-conclusions.ts'
 import { listChecks, listHarmlessRisks, listOpenRisks, writeHarmlessHeadline } from './advice-gaps.ts'
 import { explainVerdict } from '../result-text.ts'
@@ -40,7 +40,7 @@ import {
 } from './advice-reasons.ts'
 import { listWarnings } from './advice-warnings.ts'
 import { describeWholeLag, nameSampled, type ComparisonReport } from './comparison-report.ts'
-import { formatJobTime, percent } from './comparison-rows.ts'
+import { formatJobTime } from './comparison-rows.ts'
 import { ACTIVE_NODE, describeCapacity, findFullNode } from './load-text.ts'
 import { describeDoubt } from './own-clients.ts'
 import { describeCondition, explainUnknownLimit, suggestFuzzing } from './row-reasons.ts'
@@ -235,10 +235,11 @@ function describeOutcome({ totals }: ComparedMitigation, { clients }: Workload):
   const time = jobTime(totals, TIME_PERCENT)
   const done = time === null ? '' : `, and ${TIME_PERCENT}% finish within ${formatJobTime(time / MICROS_PER_MS)}`
   const outdated = [
-    ...(totals.oldValue === 0 ? [] : [`${percent(oldValueShare(totals))} read a stale value`]),
-    ...(totals.missedHandOver === 0 ? [] : [`${percent(missedHandOverShare(totals))} miss another job's write`]),
+    ...(totals.oldValue === 0 ? [] : [`${formatShare(oldValueShare(totals))} read a stale value`]),
+    ...(totals.missedHandOver === 0 ? [] : [`${formatShare(missedHandOverShare(totals))} miss another job's write`]),
   ]
-  if (totals.failed > 0) return `${[`${percent(failedShare(totals))} of the jobs fail`, ...outdated].join(', ')}${done}`
+  if (totals.failed > 0)
+    return `${[`${formatShare(failedShare(totals))} of the jobs fail`, ...outdated].join(', ')}${done}`
   const none = `none of ${count(totals.jobs, 'job')} fails`
   if (outdated.length > 0) return `${none}, but ${joinWords(outdated)}${done}`
   return `${none}${hasHandOver(clients) ? ", misses another job's write" : ''} or reads a stale value${done}`
@@ -298,7 +299,9 @@ function describeCost(report: ComparisonReport, recommendation: Recommendation):
     ...listChanges(best.mitigation, scenario).map((change) => change.cost(scenario)),
     best.mitigation.name === 'active-only' && findPlatform(scenario) === null ? OTHER_LOAD_BALANCERS : '',
     describeCapacity(best, scenario),
-    whenBusy === null ? '' : `If your active node is over ${percent(BUSY_MAX)} busy, use ${whenBusy.mitigation.name}.`,
+    whenBusy === null
+      ? ''
+      : `If your active node is over ${formatShare(BUSY_MAX)} busy, use ${whenBusy.mitigation.name}.`,
     describeFailover(report, recommendation),
     needsRepair(scenario)
       ? 'If this lag is a guess, measure it with fourtwelve probe. If not, check the CPUs, too.'

@@ -4,22 +4,29 @@ import { SEARCHED_LAG_MAX, type Workload } from '@fourtwelve/comparison'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { hasHandOver } from '@fourtwelve/scenario'
 import type { Column } from '@fourtwelve/text/table'
-import { formatJobTime, formatLagMs, percent, type ComparisonRow } from './comparison-rows.ts'
+import { formatShare } from '@fourtwelve/text'
+import { formatJobTime, formatLagMs, type ComparisonRow } from './comparison-rows.ts'
 
 export interface Figure extends Column {
   readonly help: string
   readonly text: (row: ComparisonRow) => string
 }
 
-/** Prints 0 as "none of N", because a sample without failures does not prove that there are none. */
-const formatShare = (jobs: number, share: number, interval: readonly [number, number]): string =>
-  share === 0 ? `none of ${jobs}` : percent(share, interval)
+/**
+ * Formats a share of the sampled jobs as `28%`, or as `28 ±5%` if its interval is wide enough to show. A share of 0 is
+ * "none of N", because a sample without failures does not prove that there are none.
+ */
+function formatSampled(jobs: number, share: number, [low, high]: readonly [number, number]): string {
+  if (share === 0) return `none of ${jobs}`
+  const spread = share < 0.01 || share === 1 ? 0 : Math.round(((high - low) / 2) * 100)
+  return spread < 1 ? formatShare(share) : formatShare(share).replace('%', ` ±${spread}%`)
+}
 
 const MISSED: Figure = {
   title: 'missed',
   align: 'right',
   help: "jobs that missed another job's write",
-  text: (row) => formatShare(row.jobs, row.missed_hand_over_share, row.missed_hand_over_interval),
+  text: (row) => formatSampled(row.jobs, row.missed_hand_over_share, row.missed_hand_over_interval),
 }
 
 /** Leaves the limit empty if jobs failed or read a stale value, because it would read as an all-clear. */
@@ -46,13 +53,13 @@ const MAIN_FIGURES: readonly Figure[] = [
     title: 'failed',
     align: 'right',
     help: '',
-    text: (row) => formatShare(row.jobs, row.failed_share, row.failed_interval),
+    text: (row) => formatSampled(row.jobs, row.failed_share, row.failed_interval),
   },
   {
     title: 'stale',
     align: 'right',
     help: 'jobs that read a value older than their own write',
-    text: (row) => formatShare(row.jobs, row.old_value_share, row.old_value_interval),
+    text: (row) => formatSampled(row.jobs, row.old_value_share, row.old_value_interval),
   },
   MISSED,
   {
@@ -73,7 +80,7 @@ const MAIN_FIGURES: readonly Figure[] = [
     importance: 5,
     align: 'right',
     help: 'the load on the active node',
-    text: ({ active_busy }) => percent(active_busy),
+    text: ({ active_busy }) => formatShare(active_busy),
   },
   MAX_RATE,
   { title: 'needs', importance: 4, align: 'left', help: '', text: ({ parts }) => parts.join(', ') },
@@ -86,7 +93,7 @@ const ALL_FIGURES: readonly Figure[] = [
     importance: 2,
     align: 'right',
     help: 'the share of operations that reach the active node',
-    text: ({ active_share }) => percent(active_share),
+    text: ({ active_share }) => formatShare(active_share),
   },
   {
     title: 'writes',

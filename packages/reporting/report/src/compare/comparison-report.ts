@@ -36,8 +36,8 @@ import {
   PARTS,
   type ClientLoad,
 } from '@fourtwelve/scenario'
-import { count, joinWords } from '@fourtwelve/text'
-import { formatJobTime, percent } from './comparison-rows.ts'
+import { count, formatShare, joinWords } from '@fourtwelve/text'
+import { formatJobTime } from './comparison-rows.ts'
 
 export interface ComparisonReport extends Comparison {
   /** The file, or the name of a built-in workload. */
@@ -183,7 +183,7 @@ export function listAssumptions(scenario: Workload): readonly string[] {
     ...(platform === null ? [] : [`${platform} (--platform)`]),
     `${canChange.length === PARTS.length ? 'anything' : canChange.length === 0 ? 'nothing' : `only ${canChange.join(', ')}`} may change (--can-change)`,
     `${join(clients.map(({ routing }) => ROUTING_TEXTS[routing.kind]))} (--balancing)`,
-    `an active node with ${speed} and ${activeBusy === 0 ? 'no' : percent(activeBusy)} other load (--active-busy)`,
+    `an active node with ${speed} and ${activeBusy === 0 ? 'no' : formatShare(activeBusy)} other load (--active-busy)`,
     describeClientDelay(scenario),
     ...(login === null ? [] : [`${LOGIN_ASSUMPTION} ${login} (--set server.service_time)`]),
   ]

@@ -177,16 +177,6 @@ const roundInterval = ({ low, high }: Interval): readonly [number, number] => [r
 
 const toMs = (time: Micros | null): number | null => (time === null ? null : time / MICROS_PER_MS)
 
-/**
- * Formats a share as `28%`, or as `28 ±5%` if its interval is wide enough to show. A share below 1% keeps one digit.
- */
-export function percent(share: number, [low, high]: readonly [number, number] = [share, share]): string {
-  if (share < 0.01) return `${Number((share * 100).toPrecision(1))}%`
-  const whole = share >= 1 ? Math.round(share * 100) : Math.min(99, Math.round(share * 100))
-  const spread = Math.round(((high - low) / 2) * 100)
-  return share === 1 || spread < 1 ? `${whole}%` : `${whole} ±${spread}%`
-}
-
 const TIME_DIGITS = 2
 
 export const formatJobTime = (ms: number): string =>

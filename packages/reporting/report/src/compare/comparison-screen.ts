@@ -26,6 +26,7 @@ import {
   formatLabeled,
   formatMark,
   formatScreen,
+  formatShare,
   JOB_TERMS,
   textWidth,
   wrapText,
@@ -39,7 +40,7 @@ import { clientCells, clientLines } from './client-lines.ts'
 import { listMainResults, writeAdvice, type Advice } from './comparison-advice.ts'
 import { formatLimit, listFigures, MAX_RATE, writeLegend } from './comparison-columns.ts'
 import { acrossClustersText, describeShortSample, summarizeJobs, type ComparisonReport } from './comparison-report.ts'
-import { comparisonRow, formatJobTime, percent } from './comparison-rows.ts'
+import { comparisonRow, formatJobTime } from './comparison-rows.ts'
 import { describeSetup, formatCells, groupByReason, introduce, listExclusions, nameRow } from './comparison-text.ts'
 import { listOmittedWaits, listOverloads } from './load-text.ts'
 import { ownClientTable } from './own-clients.ts'
@@ -101,18 +102,18 @@ function writeShortTable(
 ): Section {
   // The load is shown where the user weighs chosen rows against each other, and where it affects the recommendation.
   const showsLoad = view.rows === 'named' || results.some((result) => estimateBusy(result, report.scenario) > BUSY_MAX)
-  const formatShare = (share: number): string => (share === 0 ? '0' : percent(share))
+  const formatCell = (share: number): string => (share === 0 ? '0' : formatShare(share))
   const statuses = results.map((result) => judgeStatus(result, report))
   const rows = results.map((result) => {
     const row = comparisonRow(result, report)
     const { parts, job_time_ms: time } = row
     const texts = [
       `  ${nameRow(report, result)}`,
-      formatShare(failedShare(result.totals)),
-      formatShare(outdatedShare(result.totals)),
+      formatCell(failedShare(result.totals)),
+      formatCell(outdatedShare(result.totals)),
       formatLimit(row, '+') || '-',
       time.p95 === null ? '-' : formatJobTime(time.p95),
-      ...(showsLoad ? [percent(row.active_busy), MAX_RATE.text(row)] : []),
+      ...(showsLoad ? [formatShare(row.active_busy), MAX_RATE.text(row)] : []),
       parts.map((part) => (parts.length === 1 ? (PART_NAMES[part] ?? part) : part)).join(', '),
     ]
     return { cells: texts.map((text) => ({ text })) }

@@ -10,10 +10,9 @@ import {
   type MitigationResult,
   type Workload,
 } from '@fourtwelve/comparison'
-import { count, joinWords } from '@fourtwelve/text'
+import { count, formatShare, joinWords } from '@fourtwelve/text'
 import { getCores, hasOwnServiceTimes } from '@fourtwelve/scenario'
 import { nameChargedLogin, type ComparisonReport } from './comparison-report.ts'
-import { percent } from './comparison-rows.ts'
 
 export const ACTIVE_NODE = 'the active node'
 
@@ -35,7 +34,7 @@ function describeSize(workload: Workload): string {
   return joinWords([
     hasOwnServiceTimes(workload) ? 'your service times' : `${count(getCores(workload), 'core')} (--cores)`,
     ...(login === null ? [] : [login]),
-    ...(activeBusy === 0 ? [] : [`${percent(activeBusy)} other load`]),
+    ...(activeBusy === 0 ? [] : [`${formatShare(activeBusy)} other load`]),
   ])
 }
 
@@ -71,7 +70,7 @@ export function listOmittedWaits(
     jobTime(result.totals, 95) !== null &&
     Math.max(estimateBusy(result, scenario), result.totals.standbyLoad) > simulated
   if (runtime === 'live' || !results.some(isTooLow)) return []
-  return [`p95 omits some or all of the waiting at a node that is over ${percent(simulated)} busy.`]
+  return [`p95 omits some or all of the waiting at a node that is over ${formatShare(simulated)} busy.`]
 }
 
 /** Names the overloaded results, if any. Failed jobs do less work, so their rows are left out. */

@@ -19,11 +19,11 @@ import {
   type Workload,
 } from '@fourtwelve/comparison'
 import { sumBy, type DialectName } from '@fourtwelve/protocol'
-import { count } from '@fourtwelve/text'
+import { count, formatShare } from '@fourtwelve/text'
 import type { Column } from '@fourtwelve/text/table'
 import { listHarmlessRisks, listOpenRisks, MISSING_LOG_REMEDY } from './advice-gaps.ts'
 import type { ComparisonReport } from './comparison-report.ts'
-import { labelClient, percent } from './comparison-rows.ts'
+import { labelClient } from './comparison-rows.ts'
 import { describeRemedy, describeUnreproduced } from './lag-errors.ts'
 
 export interface OwnClientTable {
@@ -73,7 +73,7 @@ export function ownClientTable(report: ComparisonReport): OwnClientTable {
 }
 
 const formatWrong = (totals: JobTotals): string =>
-  wrongShare(totals) === 0 ? `none of ${totals.jobs}` : percent(wrongShare(totals))
+  wrongShare(totals) === 0 ? `none of ${totals.jobs}` : formatShare(wrongShare(totals))
 
 function formatPredicted({ predicted: { low, high } }: LogCheck): string {
   const [from, to] = [low, high].map((reads) => Math.round(reads).toLocaleString('en-US'))

@@ -1,9 +1,9 @@
 /** Draws the curves of a sweep in a terminal, and tabulates their figures. */
 
 import { formatValue, type Scale } from '@fourtwelve/comparison'
-import type { TextStyle } from '@fourtwelve/text'
+import { formatShare, type TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column } from '@fourtwelve/text/table'
-import { addOutdatedShares, formatLagMs, percent } from '../compare/comparison-rows.ts'
+import { addOutdatedShares, formatLagMs } from '../compare/comparison-rows.ts'
 import { HARM } from './obstacles.ts'
 import { getScale, readPosition } from './sweep-axes.ts'
 import { hasFullNode, hasOlderModel, listFullSpans, listUnknownSpans } from './sweep-json.ts'
@@ -37,7 +37,7 @@ const formatKnown = (value: number | null | undefined, format: (value: number) =
   typeof value === 'number' ? format(value) : '-'
 
 const FIGURES: readonly Figure[] = [
-  { title: 'jobs that fail', format: (row) => (row.failed === 0 ? `0/${row.jobs}` : percent(row.failed_share)) },
+  { title: 'jobs that fail', format: (row) => (row.failed === 0 ? `0/${row.jobs}` : formatShare(row.failed_share)) },
   { title: 'p95 of a job', format: formatP95 },
   { title: 'active node busy', format: (row) => formatKnown(row.active_busy, percent) },
   { title: 'busiest standby', format: (row) => formatKnown(row.standby_busy, percent) },

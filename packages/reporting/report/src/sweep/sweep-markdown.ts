@@ -1,8 +1,9 @@
 /** Formats the output of `sweep --markdown`. */
 
 import type { Result } from '@fourtwelve/checker'
+import { formatShare } from '@fourtwelve/text'
 import { jobText } from '../compare/comparison-report.ts'
-import { addOutdatedShares, percent } from '../compare/comparison-rows.ts'
+import { addOutdatedShares } from '../compare/comparison-rows.ts'
 import { createSheet, sheetMarkdown, type FigureTable } from '../sheet.ts'
 import { describeKeptLags } from './kept-lags.ts'
 import { formatPosition, getScale } from './sweep-axes.ts'
@@ -41,10 +42,10 @@ function tabulateCurve(sweep: SweepJson, { points }: SweepCurve, name: string): 
     const { run, active_busy: busy } = row
     return [
       formatPosition(scale, point),
-      row.failed === 0 ? `0/${row.jobs}` : percent(row.failed_share),
-      percent(addOutdatedShares(row)),
+      row.failed === 0 ? `0/${row.jobs}` : formatShare(row.failed_share),
+      formatShare(addOutdatedShares(row)),
       ...(run === undefined
-        ? [formatP95(row), busy === undefined ? '-' : percent(busy)]
+        ? [formatP95(row), busy === undefined ? '-' : formatShare(busy)]
         : [...listCosts({ row, run }), nameVerdict(run)]),
     ]
   })

@@ -1,7 +1,8 @@
 /** The tables of a sweep that the terminal, Markdown and the page share. */
 
 import { formatDuration, micros, MICROS_PER_MS } from '@fourtwelve/protocol'
-import { formatJobTime, percent } from '../compare/comparison-rows.ts'
+import { formatShare } from '@fourtwelve/text'
+import { formatJobTime } from '../compare/comparison-rows.ts'
 import { STATUSES } from '../result-text.ts'
 import type { FigureTable } from '../sheet.ts'
 import { isRange, listJudgedPoints, listWorkingSpans, nameJudgedCurve, works, type JudgedPoint } from './answers.ts'
@@ -21,7 +22,7 @@ export const listCosts = ({ row, run }: Pick<JudgedPoint, 'row' | 'run'>): reado
     ? '-'
     : formatDuration(micros(Number((row.job_time_ms.p95 * MICROS_PER_MS).toPrecision(COST_DIGITS)))),
   String(Number(run.http_412_per_job.toPrecision(2))),
-  percent(run.forwarded_share),
+  formatShare(run.forwarded_share),
 ]
 
 export const nameVerdict = ({ verdict }: JudgedPoint['run']): string => STATUSES[verdict].toUpperCase()

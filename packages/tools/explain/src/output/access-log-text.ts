@@ -1,7 +1,7 @@
 /** Formats the statistics of an access log as paragraphs of text. The first line of each paragraph is its title. */
 
 import { sumBy } from '@fourtwelve/protocol'
-import { count, joinWords } from '@fourtwelve/text'
+import { count, formatNumber, formatShare, joinWords } from '@fourtwelve/text'
 import type { AccessFormat } from '../readers/access-line.ts'
 import {
   listNotable,
@@ -25,25 +25,15 @@ const FORMAT_NAMES: Readonly<Record<AccessFormat, string>> = {
   alb: 'AWS',
 }
 
-const formatNumber = (number: number): string => number.toLocaleString('en-US')
-
-/**
- * Formats a percentage with two significant digits, so that a rare status is not rounded to 0%. A share just below 100%
- * is shown as `over 99%`.
- */
-function formatShare(part: number, all: number): string {
-  const percent = Number(((100 * part) / all).toPrecision(2))
-  return percent === 100 && part < all
-    ? 'over 99%'
-    : `${percent.toLocaleString('en-US', { maximumFractionDigits: 10 })}%`
-}
+/** The share of a status among the requests is shown with this many significant digits. */
+const SHARE_DIGITS = 2
 
 /** Returns a sentence without its final period, such as `3 of 100 requests (3%) got a 412`. */
 export function describeShare({ requests, statuses }: AccessLog, status: number): string {
   const found = statuses.find((one) => one.status === status)?.count ?? 0
   return found === 0
     ? `None of ${count(requests, 'request')} got a ${status}`
-    : `${formatNumber(found)} of ${count(requests, 'request')} (${formatShare(found, requests)}) got a ${status}`
+    : `${formatNumber(found)} of ${count(requests, 'request')} (${formatShare(found / requests, SHARE_DIGITS)}) got a ${status}`
 }
 
 export const NO_STATUS_IN_TCP: string =
@@ -113,7 +103,7 @@ function describeStatus(found: StatusCount, log: AccessLog): Paragraph {
 function listParts(parts: readonly GroupCount[]): Paragraph {
   const rows = parts.map(({ name, count: times, requests }) => ({
     name,
-    cells: [formatNumber(times), formatNumber(requests), formatShare(times, requests)],
+    cells: [formatNumber(times), formatNumber(requests), formatShare(times / requests, SHARE_DIGITS)],
   }))
   const widths = [0, 1, 2].map((at) => Math.max(...rows.map(({ cells }) => cells[at]?.length ?? 0)))
   return rows.map(({ name, cells }) => {

@@ -1,4 +1,9 @@
-/** Computes percentiles of any number of durations in constant memory. */
+/**
+ * Computes percentiles of any number of weighted durations in constant memory.
+ *
+ * The probe cannot use the exact `Latencies` of `@fourtwelve/scenario`, because it reads the median after every sample.
+ * With 30,000 samples, that takes 0.001 ms here, and 3 ms with `Latencies`, which sorts them again (on an AMD EPYC).
+ */
 
 import { rankPercentile } from '@fourtwelve/protocol'
 
