@@ -130,7 +130,7 @@ function findProblem({ path, kind, isRenamed }: Target, uses: ReadonlyMap<string
   }
 }
 
-/** Finds a name that is too long, or a loop of links. */
+/** Returns the error for a path whose name is too long, or that leads into a loop of links. Otherwise returns null. */
 function findNameError(path: string): string | null {
   try {
     statSync(path, { throwIfNoEntry: false })

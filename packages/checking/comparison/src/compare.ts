@@ -48,9 +48,9 @@ interface CompareOptions extends CandidateOptions, SampleOptions, Pick<Recommend
   readonly testsEveryLimit?: boolean
   /** Runs a workload in simulated time, for lags that would take minutes on a live cluster. The default is `run`. */
   readonly simulate?: RunWorkload
-  /** Judges each mitigation that the advice would name as `run --mitigation` does. */
+  /** Checks a mitigation as `run --mitigation` would. It is called for each mitigation that the advice would name. */
   readonly checkInRun?: CheckInRun | undefined
-  /** Returns sentences that say why the figures of `run` are not valid, such as an overloaded machine. */
+  /** Returns sentences that say why the measured figures are not valid, such as that the machine was overloaded. */
   readonly explainInvalidRuns?: (() => readonly string[]) | undefined
 }
 
@@ -75,8 +75,8 @@ export async function startComparison(workload: Workload, options: CompareOption
   return {
     complete,
     async draft() {
-      // Only the complete comparison can weigh thresholds, which can change the advice. If samples differ in size,
-      // only it knows the smallest one, which the report states.
+      // No draft is made for a file with thresholds, because they can change the advice. Neither is one made if the
+      // samples differ in size, because the report states the smallest, which only the complete comparison knows.
       if (workload.expect.thresholds.length > 0 || !hasEqualJobs(workload)) return null
       const draft = await draftRecommendation(candidates, workload, measuring)
       if (draft === null) return null

@@ -1,4 +1,4 @@
-/** Decides the result of `compare` and `sweep`. Both only measure, so they pass unless their figures do not hold. */
+/** Decides the result of `compare` and `sweep`. Both only measure, so they pass unless their figures are not valid. */
 
 import { decideResult, listFindings, type Result } from '@fourtwelve/checker'
 import { explainJwtDate } from '@fourtwelve/scenario/simulated'
@@ -7,7 +7,7 @@ import { losesVersionWithoutLag } from './lag-limits/write-peaks.ts'
 import { findMainError, type JobTotals } from './measuring/results.ts'
 import type { Workload } from './workloads/workload.ts'
 
-/** Each of the `reasons` says in whole sentences why figures do not hold. */
+/** Returns a pass, or UNKNOWN if there are `reasons`. Each reason says in whole sentences why figures are not valid. */
 export const judgeFigures = (reasons: readonly string[] = []): Result =>
   decideResult(listFindings('invalid-figures', 'inconclusive', [...new Set(reasons)]))
 

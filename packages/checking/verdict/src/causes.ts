@@ -1,4 +1,4 @@
-/** Says why jobs have failed or read stale values, which is also what to change. */
+/** Describes why jobs have failed or read stale values, so that the user knows what to change. */
 
 import { formatDuration, micros, sumBy } from '@fourtwelve/protocol'
 import type { CountedCause, JobGroup, Measurements } from '@fourtwelve/scenario'
@@ -24,7 +24,9 @@ function explain({ kind, client, statuses, took }: CountedCause): string {
   }
 }
 
-/** Returns a sentence, or none if the cause is unknown. The value `stale` stands for jobs that missed a write. */
+/**
+ * Returns a sentence about the cause, or none if it is unknown. The cause `stale` stands for jobs that missed a write.
+ */
 export const describeCause = (cause: CountedCause | 'stale' | null, subject: string = 'The cause'): readonly string[] =>
   cause === null ? [] : [`${subject} is that ${cause === 'stale' ? MISSING_WRITE : explain(cause)}.`]
 
@@ -32,7 +34,9 @@ export const describeCause = (cause: CountedCause | 'stale' | null, subject: str
 export const findCause = (groups: readonly JobGroup[], measurements: Measurements): CountedCause | null =>
   measurements.causes.findMostCommon(groups.flatMap(({ client, outcome }) => (outcome === 'failed' ? client : [])))
 
-/** Says what has harmed the most jobs of these groups, and how many those are unless they are all. */
+/**
+ * Describes the cause that has harmed the most jobs of these groups, with their number if other causes occurred too.
+ */
 export function describeMainCause(groups: readonly JobGroup[], measurements: Measurements): readonly string[] {
   const cause = findCause(groups, measurements)
   const stale = sumBy(groups, ({ outcome, jobs }) => (outcome === 'failed' ? 0 : jobs))

@@ -10,9 +10,13 @@ import { hasUnluckyJobs } from './unlucky/routes.ts'
 import { tryUnluckyJobs } from './unlucky/try-plans.ts'
 import { measureVariant, type RepeatedFile } from './variants.ts'
 
-/** A first run with this many events takes several seconds, so a longer one leaves the thresholds unchecked. */
+/**
+ * The run of a mitigation stops after this many events, which take several seconds. Its thresholds then stay unchecked.
+ */
 const EVENTS_MAX = 2_000_000
-/** The samples of `compare` also count failed and stale jobs, so a file that limits only those gets a shorter run. */
+/**
+ * The run stops after this many events if the file limits only failed and stale jobs, which `compare` counts anyway.
+ */
 const EVENTS_FOR_JOBS_MAX = 300_000
 
 const WRONG_JOBS = { reference: 'wrong_jobs', metric: { name: 'wrong_jobs', client: null }, comparator: '<=' } as const
@@ -20,13 +24,15 @@ const NO_HARM: Threshold = { ...WRONG_JOBS, text: 'wrong_jobs count<=0', aggrega
 /** This threshold allows all harm, so that only the threshold beside it can fail a run. */
 const ANY_HARM: Threshold = { ...WRONG_JOBS, text: 'wrong_jobs rate<=1', aggregate: { kind: 'rate' }, limit: 1 }
 
-/** Without the text of a file, no repeat can change its settings. What only such a repeat tests stays unchecked. */
+/** Stands in for a workload that has no file. The repeats that need to change a file's settings are then left out. */
 const WITHOUT_TEXT: RepeatedFile = { set: [], readWritten: () => ({}), load: () => null, writeCommand: () => '' }
 
 /** Returns whether the threshold holds whenever no job is harmed. */
 const limitsHarm = (threshold: Threshold): boolean => threshold.metric.name.endsWith('_jobs') && isUpperLimit(threshold)
 
-/** An outage can come during a job as well as between two, so the harm that it would then do counts. */
+/**
+ * Returns whether a threshold was missed. Harm from a moved outage counts, since a real one can come during any job.
+ */
 const isMissed = (findings: readonly Finding[]): boolean =>
   findings.some(({ code, severity }) => severity === 'threshold-missed' || code === 'outage-between-jobs')
 
@@ -39,8 +45,8 @@ const expectOnly = (scenario: Scenario, thresholds: readonly Threshold[]): Scena
 })
 
 /**
- * `written` is the parsed file, and `file` loads its variants without a mitigation. A built-in workload has no file
- * for `run`, so it is checked only if `--set` has given it thresholds.
+ * Returns the function that checks a mitigation. `written` is the parsed file, and `file` loads its variants without a
+ * mitigation. A built-in workload has no file for `run`, so it is checked only if `--set` has given it thresholds.
  */
 export function chooseRunCheck(
   workload: Scenario,
@@ -65,7 +71,7 @@ function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: Re
   const { simulation, runAtMost } = startRepeat(mitigated)
   const { run, measurements } = runAtMost(others.length === 0 ? EVENTS_FOR_JOBS_MAX : EVENTS_MAX, () => false)
   if (run === null) {
-    // The unlucky jobs need only the beginning of a run.
+    // The run was too long to finish, but the unlucky jobs can still be tried, because they need only its beginning.
     const scenario = expectOnly(mitigated, [NO_HARM])
     const unlucky = hasUnluckyJobs(scenario) ? tryUnluckyJobs(scenario, measurements, simulation.events()) : null
     return { harmsJobs: measurements.counts().wrong_jobs > 0 || unlucky?.harm != null, missed: [], unchecked }

@@ -95,9 +95,10 @@ export function listHarm(report: MeasuredRun, excused: readonly Threshold[] = []
 }
 
 /**
- * Returns the harm of a repeat, or null if the file allows all that it shows. A forced
- * condition overstates every share, so only what a single job or step can violate is judged. With `judgesCounts`, the
- * condition has come only once, as it can in any run of the file, so the numbers of failed or stale jobs count too.
+ * Returns the harm that a repeat has shown, or null if the file allows all of it. Forcing a condition overstates every
+ * share, so only the limits that a single job or step can violate are judged. With `judgesCounts`, the condition has
+ * occurred only once, as it can in any run of the file, so the limits on the numbers of failed or stale jobs are judged
+ * too.
  */
 export function findRepeatHarm(
   scenario: Scenario,

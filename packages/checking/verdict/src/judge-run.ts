@@ -30,7 +30,9 @@ export const judgeRun = <Run extends MeasuredRun>(
   result: decideResult([...listRunFindings(report), ...settleLinks(report, more)], isStrict),
 })
 
-/** A link between clusters without lag leaves nothing open if a repeat has given it the file's lag without harm. */
+/**
+ * Settles the findings about links between clusters that have no lag, using the repeat that gave them the file's lag.
+ */
 function settleLinks(report: MeasuredRun, findings: readonly Finding[]): readonly Finding[] {
   const { links } = report.simulated ?? report
   if (links === undefined) return findings

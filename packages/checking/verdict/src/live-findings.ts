@@ -110,7 +110,7 @@ export function listLiveFindings(
 }
 
 function judgeLeftOut(names: readonly string[], ofSimulation: readonly Finding[] | undefined): readonly Finding[] {
-  // Only harm to an unlucky job changes a verdict, so such jobs that cannot be simulated leave nothing open.
+  // Unlucky jobs that cannot be simulated do not make the run inconclusive, because only their harm changes a verdict.
   if (names.every((name) => name === UNLUCKY_JOBS && ofSimulation === undefined)) return []
   const start = `The live run did not test ${joinWords(names)}.`
   if (ofSimulation === undefined)

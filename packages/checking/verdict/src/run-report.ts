@@ -45,7 +45,7 @@ export type ReportedCondition = UnmetCondition & ConditionOutcome & { readonly r
 /** A longer run decides the limits on all jobs together, which a few lags or a forced condition cannot. */
 export interface LongerRun {
   readonly duration: Micros
-  /** These phrases say how the routing differs from that of the first run, as in `random routing`. */
+  /** Phrases that say how the routing differs from that of the first run, such as `random routing`. */
   readonly routing: readonly string[]
   /**
    * The run is `skipped` if it would exceed the budget, or would have no more jobs than the first one. It is `spoiled`
@@ -54,7 +54,7 @@ export interface LongerRun {
   readonly outcome: 'ran' | 'skipped' | 'spoiled'
   /** These must-happen conditions have held in the run. */
   readonly happened: readonly string[]
-  /** `harm` is null if the file allows all that the run has shown. */
+  /** The harm that the run has shown, or null if the file allows all of it. */
   readonly harm: RepeatHarm | null
   readonly repro: string | null
 }

@@ -1,4 +1,4 @@
-/** Says what has happened to an unlucky job. */
+/** Turns the harm to an unlucky job into findings, which describe the job's requests and the lag. */
 
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import { clusterOf, formatDuration, linkId, micros, nodeId, type CallRecord } from '@fourtwelve/protocol'
@@ -45,7 +45,9 @@ const listCalls = ({ records }: UnluckyHarm): readonly CallRecord[] =>
 
 const listNodes = (harm: UnluckyHarm): string => joinWords([...new Set(listCalls(harm).map(({ node }) => node))])
 
-/** With several clusters, the lag of more than one link can matter, so none is named. */
+/**
+ * Describes the lag at which the job ran. The text is empty for several clusters, where more than one link can matter.
+ */
 function describeLag({ topology }: Scenario, { lag }: UnluckyHarm, { node }: CallRecord): string {
   const active = nodeId(0, clusterOf(node))
   if (topology.length > 1 || node === active) return ''

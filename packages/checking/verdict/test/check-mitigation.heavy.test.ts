@@ -1,4 +1,4 @@
-/** What `compare` learns from the judge of `run`. */
+/** The tests of the check with which `compare` finds out whether `run` would pass a mitigation. */
 
 import { parseMitigation } from '@fourtwelve/comparison'
 import { parseScenario } from '@fourtwelve/scenario'

@@ -9,7 +9,7 @@ import { basename, extname, join, relative } from 'node:path'
 import { readScenario } from '../inputs/shipped-scenarios.ts'
 
 export interface EarlierFile extends NamedFile {
-  /** The file is read from here. In a directory, `path` is relative to that directory. */
+  /** The path from which the file is read. If the baseline is a directory, `path` is relative to that directory. */
   readonly location: string
   readonly hasClients: boolean
 }
@@ -20,7 +20,9 @@ const SEARCHED_FILES_MAX = 100_000
 
 export const isDirectory = (path: string): boolean => tryOr(false, () => statSync(path, STAT_OPTIONS).isDirectory())
 
-/** A file that no longer parses counts as having clients, so that its error is reported. */
+/**
+ * Reads a file's name and kind. A file that no longer parses counts as having clients, so that its error is reported.
+ */
 export function describeEarlierFile(path: string, location: string, readText: ReadText): EarlierFile {
   const read = readScenario(location, readText)
   const { name, steps, clients } = ('text' in read ? tryOr(null, () => readScenarioValue(read.text, [])) : null) ?? {}
@@ -32,7 +34,10 @@ export function describeEarlierFile(path: string, location: string, readText: Re
   }
 }
 
-/** Returns the files at the paths of `files`, and the scenarios that no longer exist at theirs if a file is missing. */
+/**
+ * Lists the baseline's files at the paths of `files`. If one is missing, the list also has the baseline's scenarios
+ * that no longer exist at their own paths, because they may have been moved.
+ */
 export async function listEarlierFiles(
   directory: string,
   files: readonly string[],
@@ -41,7 +46,7 @@ export async function listEarlierFiles(
   const paths = [...new Set(files)]
   const found = paths.flatMap((path) => {
     const location = join(directory, relative('.', path))
-    // A file would always pass a comparison with itself.
+    // A link to the new file itself is left out, because a file would always pass a comparison with itself.
     const isOther = existsSync(location) && realpathSync(location) !== tryOr(null, () => realpathSync(path))
     return isOther ? [describeEarlierFile(path, location, readText)] : []
   })

@@ -2,12 +2,12 @@
 
 import { readJson, tryJson } from '@fourtwelve/text'
 
-/** In all these layouts, only a value at the top level begins in the first column. */
+/** Matches the start of a top-level JSON value. In all three layouts, no nested value begins in the first column. */
 const VALUE_START = /^(?=[{[])/m
 
 const countLines = (text: string): number => text.split('\n').length - 1
 
-/** `problem` continues a sentence that begins with the file's path. */
+/** Returns the values, or a `problem` that continues a sentence that begins with the file's path. */
 export function readJsonValues(text: string): { readonly values: readonly unknown[] } | { readonly problem: string } {
   const whole = tryJson(text)
   if (whole !== undefined) return { values: [whole].flat() }

@@ -1,6 +1,6 @@
 /**
  * The source of a scenario is what `--json` saves to simulate it again: the text of its file, its traces and its flags.
- * A later release parses the source like any file, so the parsed scenario is no stored data.
+ * The parsed scenario is not saved, so that its shape is free to change between releases.
  */
 
 import { micros, type JsonObject } from '@fourtwelve/protocol'
@@ -12,7 +12,7 @@ import { loadRun } from '../inputs/load-run.ts'
 import { openTraces } from '../inputs/load-scenario.ts'
 import { readScenario } from '../inputs/shipped-scenarios.ts'
 
-/** The results of release 2.0.0 have no number, and count as format 1. */
+/** The format number of a saved result. The results of release 2.0.0 have no number, and count as format 1. */
 export const BASELINE_FORMAT = 2
 
 interface SavedTrace {
@@ -44,7 +44,10 @@ export const pickFlags = ({ set, seed, mitigation }: GivenFlags): SourceFlags =>
   mitigation: mitigation ?? null,
 })
 
-/** Pass `traces` to the loader of the file, which adds each trace that it reads to `source`. */
+/**
+ * Starts recording a file's source. Pass `traces` to the file's loader, so that each trace it reads is added to
+ * `source`.
+ */
 export function recordSource(
   file: string,
   set: readonly Setting[],
@@ -64,7 +67,7 @@ export function recordSource(
   }
 }
 
-/** `scenario` has the flags applied. */
+/** Describes a scenario for a comparison. The flags must already be applied to `scenario`. */
 export function createDefinition(
   scenario: Scenario,
   { text, traces }: Source,
@@ -102,7 +105,7 @@ async function load(
 export const loadEarlierFile = (file: string, flags: SourceFlags, readText: ReadText): Promise<LoadedDefinition> =>
   load(file, flags, readText, recordSource(file, flags.set, readText))
 
-/** Reads no file. `file` is the path that the scenario had when it was saved. */
+/** Loads a scenario from its saved source, without reading a file. `file` is the path that it had when it was saved. */
 export const loadSavedSource = (file: string, source: Source, flags: SourceFlags): Promise<LoadedDefinition> =>
   load(file, flags, () => ({ text: source.text }), {
     source,

@@ -20,7 +20,9 @@ export interface SweepOutput {
   readonly report?: string
 }
 
-/** A saved part has no verdict, because the verdict of a sweep follows from the rows of all parts. */
+/**
+ * Prints a sweep. The verdict is decided here and not saved with a part, because it depends on the rows of all parts.
+ */
 export function printSweep(
   sweep: SweepJson,
   runs: SweepRuns,
@@ -31,7 +33,8 @@ export function printSweep(
   const result = judgeFigures(sweep.why_invalid)
   writeReport(report, io, () => sweepData(sweep, result, runs))
   const warn = (): void => warnings.forEach((warning) => io.stderr.write(`${warning}\n`))
-  // The warnings follow valid figures, which are long enough to scroll them off the screen. UNKNOWN always comes last.
+  // Warnings usually come last, so that the figures do not scroll them off the screen. But UNKNOWN must be the last
+  // line.
   if (result.verdict !== 'pass') warn()
   if (json === true) io.stdout.write(`${JSON.stringify({ ...sweep, ...result })}\n`)
   else if (csv === true) {

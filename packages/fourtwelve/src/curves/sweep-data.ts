@@ -1,4 +1,4 @@
-/** The report of `sweep --report` and `merge --report`. */
+/** Builds the data for the page of `sweep --report` and `merge --report`. */
 
 import type { Result } from '@fourtwelve/checker'
 import { formatValue } from '@fourtwelve/comparison'
@@ -51,7 +51,8 @@ export function sweepData(sweep: SweepJson, result: Result, runs: SweepRuns): Co
       : { answers: { texts: listConclusions(sweep), costs: tabulateCosts(sweep) } }),
     advice: null,
     clients: null,
-    // Rows with answers are not grouped by their worst point, because most searches begin with a value that fails.
+    // A sweep with answers shows all rows first. Grouping them by their worst point would not help, because most
+    // searches begin with a value that fails.
     main: answers === undefined ? [] : curves.map(nameOf),
     exclusions: [...listSweepGaps(sweep), ...describeChargedLogin(sweep)],
     hasHandOver:

@@ -29,7 +29,8 @@ export function sweepRuns(
   const points = { ...NO_RUNS.points }
   for (const point of swept) {
     const at = coordinatesOf(point)
-    // The page repeats a run of `run` from its own scenario, in which the lag can also be a range.
+    // Points that differ only in their lag share a scenario. In a sweep over a path, each point has its own scenario,
+    // because its lag can also be a range.
     const { lag, ...others } = at
     const shared = point.values === undefined ? others : at
     const scenario = JSON.stringify(shared)

@@ -48,7 +48,7 @@ export interface SweepOptions {
   readonly first: Scenario
   readonly replacesLinks: boolean
   readonly run: (scenario: Scenario) => Promise<JobTotals>
-  /** If `judge` is given, the points are judged by `run`, and have its figures instead of those of a larger sample. */
+  /** Judges a point as `run` does. If it is given, a point has the figures of that run instead of a larger sample. */
   readonly judge: ((at: Coordinates, mitigation: Mitigation) => Promise<PointVerdict>) | null
   /** The points from an earlier run of the same sweep, which are not simulated again. */
   readonly known: readonly SweepPoint[]
@@ -164,7 +164,9 @@ interface MeasuredValue {
   readonly row: SweepRow
 }
 
-/** Returns the values to run next. A range gets more where its verdict changes, or else where its curve bends. */
+/**
+ * Returns the values to run next. A range gets more values where its verdict changes, or else where its curve bends.
+ */
 export function listNextValues(
   { kind, values }: Axis,
   isJudged: boolean,

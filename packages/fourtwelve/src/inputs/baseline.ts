@@ -4,7 +4,7 @@ import { shellQuote, UserError } from '@fourtwelve/text'
 import { FIGURES, type Figure, type Tolerances } from '@fourtwelve/verdict'
 import { InvalidArgumentError, type Command } from 'commander'
 
-/** One value of `--tolerance`. The figure is null if the value applies to all. */
+/** One value of `--tolerance`. The figure is null if the value applies to all figures. */
 interface Tolerance {
   readonly text: string
   readonly figure: Figure | null

@@ -1,4 +1,4 @@
-/** The report of `compare --report`. */
+/** Builds the data for the page of `compare --report`. */
 
 import {
   applyMitigation,

@@ -16,7 +16,7 @@ export interface RunOrigin {
   readonly isChanged?: boolean
 }
 
-/** The run that the page draws does not show the cause of these findings, so its jobs may all have succeeded. */
+/** The codes of findings that come from a repeat or a baseline. The run that the page draws may show no harm at all. */
 const CODES_FROM_ELSEWHERE: ReadonlySet<string> = new Set([
   'harm-in-repeat',
   'outage-between-jobs',

@@ -19,20 +19,22 @@ import type { RunSource } from '../inputs/repeated-file.ts'
 import { checkLoggedReads, completeRun } from './complete-run.ts'
 import { simulateScenario, ViolationError } from './simulate-scenario.ts'
 
-/** A task holds the arguments of `run`. */
+/** The arguments with which `run` judges one point of a sweep. */
 export interface PointTask {
   readonly file: string
   readonly set: readonly Setting[]
   readonly seed: number
   readonly mitigation: string | undefined
-  /** `texts` has what the main thread has read from each path, because a pipe can be read only once. */
+  /**
+   * The text that the main thread has read from each path. A worker does not read again, because a path may be a pipe.
+   */
   readonly texts: ReadonlyMap<string, ReturnType<ReadText>>
 }
 
 export interface PointVerdict {
   readonly totals: JobTotals
   readonly summary: RunSummary
-  /** These sentences say why the figures do not hold. */
+  /** Sentences that say why the figures are not valid. */
   readonly whyInvalid: readonly string[]
 }
 
@@ -47,7 +49,7 @@ export async function judgePoint({ file, set, seed, mitigation, texts }: PointTa
   const scenario = mitigate(loaded.scenario, findings)
   const report = await judge(scenario, source, findings)
   const totals = totalsOf(report.run, scenario)
-  // A job that ends with a 412 has failed because of the lag.
+  // Only failures other than a 412 can have a cause besides the lag.
   const mayFailAnyway = report.result.verdict !== 'pass' && totals.failed > report.run.measurements.counts().failed_412
   const whyInvalid = [...explainInvalidTotals(totals), ...(mayFailAnyway ? explainOwnFailures(scenario) : [])]
   return { totals, summary: summarizeRun(report), whyInvalid }

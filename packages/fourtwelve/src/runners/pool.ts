@@ -67,11 +67,14 @@ export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean 
   Math.max(runs, countRunsInRound(scenario)) * sumBy(scenario.clients, ({ flowsMax }) => flowsMax ?? Infinity) <=
   JOBS_IN_THIS_THREAD_MAX
 
-/** A search gains little from threads after its first values, because each step of a bisection waits for the last. */
+/**
+ * Returns whether a search is too short for threads. Only its first points count, because the later ones mostly wait
+ * for each other.
+ */
 export const isSearchTooShortForThreads = (firstPoints: readonly Scenario[]): boolean =>
   sumBy(firstPoints, estimateJobs) <= JOBS_IN_THIS_THREAD_MAX
 
-/** A client with neither a rate nor `flows_max` counts as starting any number of jobs. */
+/** Estimates the number of jobs in a run. It is Infinity if a client has neither a rate nor `flows_max`. */
 const estimateJobs = ({ clients, duration }: Scenario): number =>
   sumBy(clients, (client) => {
     const jobs = ((duration ?? 0) / seconds(1)) * findJobRate(client, clients)

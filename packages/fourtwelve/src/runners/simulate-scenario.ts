@@ -76,7 +76,7 @@ export function runAndCheck(scenario: Scenario): RunOutcome {
 
 /** An error stopped the run after an invariant was violated, which is the likely cause. */
 export class ViolationError extends Error {
-  /** The report covers the run until it stopped. Its result has no findings about what the run did not reach. */
+  /** The report of the run until it stopped. Its result has no findings about what the run did not reach. */
   readonly report: RunReport
 
   constructor(report: RunReport, cause: unknown) {

@@ -12,7 +12,7 @@ export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid
 
 export type PointResult = PointVerdict | { readonly invalid: string }
 
-/** The judge is loaded on demand, because a comparison would start more slowly with it. */
+/** Judges a point of a sweep. The code for that is loaded on demand, because it would slow the start of `compare`. */
 export async function judgeTask(task: PointTask): Promise<PointResult> {
   try {
     return await (await import('./judge-point.ts')).judgePoint(task)

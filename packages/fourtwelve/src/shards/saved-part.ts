@@ -18,7 +18,7 @@ export interface SavedPart<P extends Part> {
 /** The shortest time between two writes by `update`. A crash loses the results since the last write. */
 const WRITE_INTERVAL_MS = 1_000
 
-/** Without a path, nothing is saved. Throws UserError if the file has something else. */
+/** Opens the file of `--save`, or saves nothing without a path. Throws UserError if the file holds another result. */
 export function openSavedPart<P extends Part>(
   path: string | undefined,
   { results }: Io,

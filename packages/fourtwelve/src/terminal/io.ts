@@ -16,19 +16,27 @@ export interface TextSink {
   write(part: string | Uint8Array): void
   /** Finishes the file. A regular file appears at its path only now, and not at all if a write has failed. */
   close(): void
-  /** Leaves the path as it was, unless the file is already closed. Devices and pipes are only closed. */
+  /**
+   * Abandons the file, so that its path stays as it was, unless it is already closed. A device or pipe is only closed.
+   */
   discard(): void
 }
 
 export type IfExists = 'replace' | 'refuse'
 
-/** The result files of a command. No method throws UserError: the command exits with 4 after it has ended. */
+/**
+ * Writes the result files of a command. No method throws UserError. After an error, the command goes on, and finally
+ * exits with 4.
+ */
 export interface Results {
   /** Writes a whole file. Returns null, or why the file could not be written. */
   write(path: string, text: string, ifExists?: IfExists): string | null
-  /** Opens a file that is too large to keep in memory. Unless it is closed, the path stays as it was. */
+  /** Opens a file that is too large to keep in memory. The path stays as it was until the file is closed. */
   open(path: string): Omit<TextSink, 'discard'>
-  /** Calls a function that writes the path, and may throw UserError. Only the last attempt for a path counts. */
+  /**
+   * Calls a function that writes the path and may throw UserError. Returns null, or why the file could not be written.
+   * Only the last attempt for a path counts.
+   */
   attempt(path: string, write: () => void): string | null
 }
 

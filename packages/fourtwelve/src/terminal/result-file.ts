@@ -162,7 +162,10 @@ function createAt(path: string, from: number): void {
   }
 }
 
-/** Writes the part beyond the earlier file's end first, so that a full disk is noticed before anything is replaced. */
+/**
+ * Overwrites a file in place. The bytes beyond its earlier end are written first, so that a full disk is noticed before
+ * anything is replaced.
+ */
 function overwrite(path: string, from: number): void {
   const to = openSync(path, constants.O_WRONLY)
   try {

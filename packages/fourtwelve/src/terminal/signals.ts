@@ -107,7 +107,7 @@ export function holdSignals(): void {
     release()
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal)
   })
-  // Only the latest hold keeps its listeners, because Node.js prints a warning when there are more than ten.
+  // The listeners of the previous call are removed, because Node.js prints a warning when there are more than ten.
   releaseHold?.()
   releaseHold = release
   void deliverSignals().then(release)

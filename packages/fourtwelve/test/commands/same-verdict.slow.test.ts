@@ -27,7 +27,7 @@ async function run(line: string, files: object = {}, ...more: string[]): Promise
   return { code, out: io.out(), err: io.err(), files: io.files }
 }
 
-/** Some formats have no word for a pass. */
+/** Returns the verdict in a text. A text without one is a pass, because some formats have no word for that. */
 const findWord = (text: string): string => /\b(PASS|FAIL|UNKNOWN)\b/.exec(text)?.[1] ?? 'PASS'
 
 const readBody = (html: string): string =>
@@ -68,7 +68,7 @@ const FORMATS: Readonly<Record<string, Format>> = {
   },
 }
 
-/** The history has `status` in place of a standby's 412. */
+/** Saves a history in which a standby's 412 is replaced with `status`. */
 const saveHistory = (status: string) => async () => {
   const { files } = await run('run passes.yaml --history h.ndjson')
   return { 'h.ndjson': files.get('h.ndjson').replace('"status":412', `"status":${status}`) }
@@ -134,7 +134,7 @@ const FILE_FORMATS = ['junit', 'page']
 
 describe.each(sampleRows(2, TABLE))('%s exits with %j', (line, codes, formats, { prepare, program = [] } = {}) => {
   const names = formats.split(' ')
-  // One run prints one format, but the first can also write all files.
+  // A command prints only one format, so each format gets its own run. The first run also writes all the files.
   const [first, ...printed] = names.filter((name) => !FILE_FORMATS.includes(name))
   const groups = [[first, ...names.filter((name) => FILE_FORMATS.includes(name))], ...printed.map((name) => [name])]
   test.each(groups.map((group) => [group]))('and has that verdict in %j', async (group) => {

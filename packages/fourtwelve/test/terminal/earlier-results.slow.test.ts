@@ -35,7 +35,7 @@ const WHOLE: Record<string, RegExp> = {
 }
 
 interface Row {
-  /** `%` stands for the input, and `@` for the flags. */
+  /** The command line, in which `%` stands for the input, and `@` for the flags. */
   readonly line: string
   readonly input: readonly [right: string, mistaken: string]
   /** Each flag has its value, and the names of its files if the value is a directory. */
@@ -85,7 +85,9 @@ head -c "$FREE" /dev/zero > out/room; cat /dev/zero > out/filler 2> /dev/null; r
 rm out/filler && cp -a out later && umount out && rmdir out && mv later out && exit $code`
 
 const onSmallDisk = (free: number): string => `FREE=${free} unshare -rm sh -c '${ON_SMALL_DISK}' sh `
-/** Mounting needs a privilege, so the usual runs limit the size of files instead. */
+/**
+ * Only the long tests mount a full disk, because that needs a privilege. The others limit the size of files instead.
+ */
 const ON_FULL_DISK = IS_LONG ? onSmallDisk(0) : 'ulimit -f 0; '
 
 const whyNot = process.platform === 'linux' ? null : 'it needs /dev/full'

@@ -73,7 +73,7 @@ export const hasChanges = (comparison: BaselineComparison | undefined): boolean 
 interface ChangesOptions {
   /** The terminal gets a heading only with a label, because the titles already name the baseline. */
   readonly label?: string
-  /** The table shows only the figures that are not `ok` if all would take more lines than this. */
+  /** The number of lines that the table may take. If all figures need more, only those that are not `ok` are shown. */
   readonly room?: number
 }
 

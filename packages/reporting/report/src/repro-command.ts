@@ -28,7 +28,7 @@ export function reproCommand({ file, seed, set, live = false, mitigation }: Repr
 export const compareCommand = ({ file, set }: Pick<ReproOptions, 'file' | 'set'>): string =>
   commandOf(['compare', named(file), ...flagsOf(set)])
 
-/** Varies one value of the same file, in place of a `--set` of that value. */
+/** Returns the `sweep` command that varies `path` in the same file. A `--set` of that path is left out. */
 export const sweepCommand = ({ file, seed, set, mitigation }: ReproOptions, path: string, values: string): string =>
   commandOf([
     'sweep',

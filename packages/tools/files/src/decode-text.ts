@@ -21,7 +21,10 @@ export function decodeText(bytes: Uint8Array): { readonly text: string } | { rea
   }
 }
 
-/** Searches for the longest start of the file that is valid, because a valid file may contain U+FFFD too. */
+/**
+ * Returns the line of the first invalid byte. It searches for the longest start of the file that can be decoded,
+ * because looking for U+FFFD would also find that character in a valid file.
+ */
 function findInvalidLine(bytes: Uint8Array): number {
   const decodeStart = (length: number): string | null =>
     tryOr(null, () => createDecoder(bytes, true).decode(bytes.subarray(0, length), { stream: true }))

@@ -1,6 +1,6 @@
 /**
- * Knows on which storages servers elect an active node. The rules are those of each storage's source, in `physical/` of
- * Vault and OpenBao.
+ * Decides whether servers with a given storage elect an active node. The rules follow the source of each storage, in
+ * `physical/` of Vault and OpenBao.
  */
 
 import type { JsonValue } from '@fourtwelve/protocol'
@@ -10,7 +10,7 @@ import { isPlaceholder } from './placeholders.ts'
 interface Switch {
   /** The values of `ha_enabled` that turn high availability on. */
   readonly on: readonly string[]
-  /** Unless this environment variable is empty, it replaces `ha_enabled`. */
+  /** The environment variable that overrides `ha_enabled`, unless it is empty. */
   readonly variable?: string
 }
 
@@ -30,7 +30,7 @@ const SWITCHES: ReadonlyMap<string, Switch> = new Map([
 ])
 const ALWAYS = ['consul', 'raft', 'zookeeper']
 const NEVER = 'aerospike alicloudoss azure cassandra couchdb couchdb_transactional manta mssql s3 swift'.split(' ')
-/** The lock of `inmem_ha` exists only within one process. */
+/** The storages that servers cannot share. They include `inmem_ha`, whose lock exists only within one process. */
 const LOCAL = 'file file_transactional inmem inmem_ha inmem_transactional inmem_transactional_ha pebbledb'.split(' ')
 
 export const HA_VARIABLES: readonly string[] = [...SWITCHES.values()].flatMap(({ variable }) => variable ?? [])
@@ -44,13 +44,13 @@ export const isKnownStorage = (type: string): boolean =>
   SWITCHES.has(type) || [ALWAYS, NEVER, LOCAL].some((types) => types.includes(type))
 
 export interface NoCluster {
-  /** The text says why the servers are no cluster, and what to do. */
+  /** Says why the servers do not form a cluster, and what to do. */
   readonly text: string
-  /** This is false if a value that the files do not contain may turn high availability on. */
+  /** Whether the finding is certain. It is not if a value that the files lack could turn high availability on. */
   readonly isSettled: boolean
 }
 
-/** Returns null if servers with these settings elect an active node. */
+/** Returns why servers with these settings do not form a cluster, or null if they elect an active node. */
 export function findNoCluster(storage: string, settings: readonly Setting[], variables: Variables): NoCluster | null {
   // An `ha_storage` block holds the lock in place of the storage, and a later block replaces an earlier one.
   const findLast = (path: RegExp): Setting | undefined => settings.findLast((setting) => path.test(setting.path))
@@ -82,5 +82,8 @@ export function findNoCluster(storage: string, settings: readonly Setting[], var
   }
 }
 
-/** Servers ignore the case of a storage's type. Other signs are replaced, because the type is printed. */
+/**
+ * Returns a storage's type in lowercase, because Vault ignores its case. Unusual characters become `?`, because the
+ * type is printed in messages.
+ */
 export const readStorageType = (written: string): string => written.toLowerCase().replaceAll(/[^\w-]/g, '?')

@@ -38,7 +38,10 @@ export function findActiveAddress(objects: readonly JsonObject[]): string | null
   return Number.isInteger(port) ? `${isPlain ? 'http' : 'https'}://${names.join('.')}.svc:${Number(port)}` : null
 }
 
-/** Returns the environment of a StatefulSet or a bank-vaults resource. A value from elsewhere is null. */
+/**
+ * Returns the environment variables of a StatefulSet or a bank-vaults resource. A variable is null if its value comes
+ * from elsewhere, such as a Secret.
+ */
 export const listVariables = (server: JsonObject): ReadonlyMap<string, JsonValue> =>
   new Map(
     asList(readAt(findContainer(server), 'env') ?? readAt(server, 'spec.vaultEnvsConfig')).map((one) => [

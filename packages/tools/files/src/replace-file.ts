@@ -5,7 +5,7 @@ import { closeSync, openSync, readlinkSync, realpathSync, writeFileSync } from '
 import { dirname, isAbsolute, sep } from 'node:path'
 import writeFileAtomic from 'write-file-atomic'
 
-/** Linux follows no more links than this. */
+/** The most symbolic links that are followed in one path. Linux has the same limit. */
 const LINKS_MAX = 40
 
 /** Returns the path that a write to `path` reaches. Unlike `realpath`, it follows a link to a file that is missing. */
@@ -21,7 +21,7 @@ export function followLinks(path: string): string {
 
 /**
  * Replaces a file atomically, so that a reader never sees half of it, even if this process crashes. `content` is the
- * text, or writes to the descriptor that it gets. Without `mode`, an earlier file keeps its mode. Throws the file
+ * text, or a function that writes to a file descriptor. Without `mode`, an earlier file keeps its mode. Throws the file
  * system's errors.
  */
 export function replaceFile(path: string, content: string | ((file: number) => void), mode?: number): void {

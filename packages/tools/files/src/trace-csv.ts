@@ -59,7 +59,7 @@ interface Header {
 export function parseTrace(saved: string, column: string, mayQuote: boolean = true): Trace {
   const unit = UNITS.get(/_[a-z]+$/.exec(column)?.[0] ?? '')
   if (unit === undefined) return { error: `column "${column}" has no unit: its name must end in _us, _ms or _s` }
-  // Python's `csv` ends lines with CR CR LF on Windows, unless the file was opened with `newline=''`.
+  // CR CR LF counts as one line break, because Python's `csv` writes it on Windows unless the file has `newline=''`.
   const text = saved.replaceAll(/\r\r?\n|\r/g, '\n')
   try {
     const header = findHeader(text, column, mayQuote)
@@ -163,14 +163,14 @@ const AFTER_QUOTE = 'text follows the closing quote of a field: quote the whole 
 
 function readRows(text: string, { line: first, offset, delimiter, columns, at }: Header): readonly Row[] {
   const rows: Row[] = []
-  /** A record begins below the end of the one before it, and its quoted fields may have several lines. */
+  /** The line on which the next record begins is tracked, because a quoted field can span several lines. */
   let nextLine = first
   try {
     parse(text.slice(offset), {
       delimiter,
       record_delimiter: '\n',
       trim: true,
-      // Tools leave a field such as `lag{node="n1"}` unquoted.
+      // Quotes are allowed inside an unquoted field, because tools write names such as `lag{node="n1"}` that way.
       relax_quotes: true,
       relax_column_count: true,
       on_record(record: string[], { lines }) {
@@ -187,7 +187,7 @@ function readRows(text: string, { line: first, offset, delimiter, columns, at }:
     })
   } catch (error) {
     if (!(error instanceof CsvError)) throw error
-    // A quote that was never closed takes in all rows up to the next quote.
+    // A record that spans several lines probably has an unclosed quote, which swallows all rows up to the next quote.
     const isOpen = error.code === 'CSV_QUOTE_NOT_CLOSED' || first + Number(error['lines']) - 1 > nextLine
     // The library's own message would quote the file.
     throw new LineError(nextLine, isOpen ? OPEN_QUOTE : AFTER_QUOTE)

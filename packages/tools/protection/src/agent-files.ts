@@ -12,7 +12,9 @@ export const AGENT_SUBCOMMANDS: readonly string[] = ['agent', 'proxy']
 const CONFIGURATION = /\.(?:hcl|json)$/
 const CACHE_FILE = 'vault-agent-cache.db'
 
-/** Each pattern matches the names that lead to a setting, and its function lists the files for the setting's value. */
+/**
+ * The settings that name files. A pattern matches the path of a setting, and its function lists the files for a value.
+ */
 const SETTINGS: readonly (readonly [RegExp, (value: string) => readonly string[]])[] = [
   [/^auto_auth sinks? (?:.* )?config path$/, (path) => [path]],
   // Agent deletes a secret ID, a JWT or a password after reading it.
@@ -22,7 +24,10 @@ const SETTINGS: readonly (readonly [RegExp, (value: string) => readonly string[]
   [/^pid_file$/, (path) => [path]],
 ]
 
-/** Returns no files for a call of another program. The program's name is ignored, because it is often a variable. */
+/**
+ * Lists the files that a call of Agent or Proxy can change, and none for any other call. Only the subcommand is
+ * checked, because the program's name is often a variable.
+ */
 export function listAgentFiles({ words, directory }: Pick<ProgramCall, 'words' | 'directory'>): readonly string[] {
   const at = words.findIndex((word) => AGENT_SUBCOMMANDS.includes(word))
   return listFlagValues(at === -1 ? [] : words.slice(at), 'config')
@@ -32,7 +37,7 @@ export function listAgentFiles({ words, directory }: Pick<ProgramCall, 'words' |
     .map((path) => resolvePath(directory, path))
 }
 
-/** Lists the files of each configuration of Agent among `paths`, in case a script starts Agent with it later. */
+/** Lists the files that the Agent configurations among `paths` name, in case a script starts Agent with one of them. */
 export const guessAgentFiles = (paths: readonly string[], cwd: string): readonly string[] =>
   paths
     .filter((path) => CONFIGURATION.test(path) && readText(path).includes('auto_auth'))
@@ -45,7 +50,7 @@ const listConfigurations = (path: string): readonly string[] =>
     ? listNames(path).flatMap((name) => (CONFIGURATION.test(name) ? [join(path, name)] : []))
     : [path]
 
-/** An invalid file names no files, because Agent does not start with it. */
+/** Parses a configuration of Agent. An invalid one counts as empty, because Agent would not start with it. */
 function readItems(path: string): readonly HclItem[] {
   const text = readText(path).replaceAll('\r\n', '\n')
   const document = text.trimStart().startsWith('{') ? parseHclJson(text) : parseHcl(text)

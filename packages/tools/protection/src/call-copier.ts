@@ -84,7 +84,10 @@ export class CallCopier {
     this.#folders += 1
   }
 
-  /** Returns whether a file or directory is newer than this run. A file system without times of creation reports 0. */
+  /**
+   * Returns whether a file or directory was created during this run. It is false if the file system records no such
+   * times.
+   */
   isNew(entry: string): boolean {
     const [created = 0, started = 0] = [entry, this.#copies.directory].map(
       (path) => statSync(path, { throwIfNoEntry: false })?.birthtimeMs,

@@ -24,7 +24,7 @@ const UNREADABLE: Resource = { address: 'unreadable', dependencies: [] }
 const OTHER_SERVER = /^https?:\/\/(?!(?:localhost|127\.[\d.]+|\[::1\])(?:[:/]|$))[^$]+$/
 const MODULE = /(?:^|\.)module\.[^.]+$/
 const TEST_FILE = /\.(?:tf|tofu)test\.(?:hcl|json)$/
-/** A file without any of these words has nothing that could make a call harmful. */
+/** A syntax error matters only in a file with one of these words, because nothing else can make a call harmful. */
 const KEYWORDS = ['backend', 'cloud', 'module', 'provisioner', 'moved', 'import', 'address']
 const WORK_IN_COPY = 'a copy of the configuration without its state'
 
@@ -137,8 +137,8 @@ function findOtherServer(call: TerraformCall, modules: readonly Module[]): strin
 const nameDirectory = (path: string): string => showPath(path).replace(/^\.$/, 'this directory')
 
 /**
- * Returns whether a change of a resource may run a provisioner. The types that exist to run provisioners count whenever
- * there is a doubt, because such a resource may have been renamed, or its module removed.
+ * Returns whether changing a resource may run a provisioner. In case of doubt, a `null_resource` or `terraform_data`
+ * counts as having one, because it may have been renamed, or its module removed.
  */
 function mayProvision(address: string, provisioned: readonly string[], modules: readonly Module[]): boolean {
   if (provisioned.some((each) => isWithin(address, each))) return true
@@ -157,7 +157,8 @@ function listAffected({ words }: TerraformCall, resources: readonly Resource[]):
     !isNarrowed ||
     targets.some((target) => (address === UNREADABLE.address ? MODULE.test(target) : isWithin(address, target)))
   const destroys = words[0] === 'destroy' || hasFlag(words, 'destroy')
-  // An address with an instance key matches no resource here, because it leaves the other instances affected.
+  // Excluding one instance, such as `a.b[0]`, excludes no resource here, because the other instances are still
+  // affected.
   const excluded = listFlagValues(words, 'exclude')
   return resources
     .flatMap(({ address, dependencies }) => {

@@ -63,7 +63,10 @@ export class Evidence {
     }
   }
 
-  /** Adds the files of a Vault Agent or Proxy. They count for the rest of the run, because it can run for that long. */
+  /**
+   * Reports the files of a Vault Agent or Proxy. They count as written by this run until it ends, as Agent may run that
+   * long.
+   */
   reportAgentFiles(paths: readonly string[]): void {
     for (const path of paths) this.#agentFiles.add(path)
     this.#publish(paths)

@@ -65,7 +65,10 @@ function formatRestoreCommand(copy: string, path: string): string {
   return existsSync(dirname(path)) ? command : `mkdir -p ${shellQuote(dirname(path))} && ${command}`
 }
 
-/** Names the entries of the home directory that a command has replaced only in its substitute. */
+/**
+ * Tells the user which entries of the real home directory were kept, although a command replaced them in the
+ * substitute.
+ */
 export function reportKeptEntries(paths: readonly string[], discarded: string, say: Say): void {
   if (paths.length > 0) say(`kept your ${nameFiles(paths)}. What your command wrote instead is in:`, discarded)
 }

@@ -33,9 +33,11 @@ interface UserCommands {
 export interface ProtectionPlan {
   /** The calls of Terraform that are known from the text of the commands. */
   readonly parsedCalls: Readonly<Record<keyof UserCommands, readonly TerraformCall[]>>
-  /** The files of the calls of Vault Agent or Proxy that are known from the text of the commands. */
+  /**
+   * The files that the calls of Vault Agent or Proxy can change, as far as the text of the commands shows those calls.
+   */
   readonly agentFiles: readonly string[]
-  /** The files of an Agent that a script may start, as they are before the setup can overwrite them. */
+  /** The files of an Agent that a script may start, with their content from before the setup. */
   readonly possibleAgentFiles: FileSnapshot
   readonly search: StateSearch
   readonly allowsRemoteState: boolean

@@ -191,7 +191,7 @@ class Protection {
     }
   }
 
-  /** Copies the files that are older than this run. Throws UserError if that fails. */
+  /** Copies those of an Agent's files that existed before this run. Throws UserError if that fails. */
   #protectAgentFiles(paths: readonly string[]): void {
     const [{ original }, earlier] = [this.#files, this.#plan.possibleAgentFiles]
     const isOld = (path: string): boolean =>

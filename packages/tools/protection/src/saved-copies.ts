@@ -95,7 +95,7 @@ export class SavedCopies {
     }
   }
 
-  /** Makes the first copies of newly protected `paths`. `originals` has those of them that exist. */
+  /** Makes the first copies of newly protected `paths`. `originals` has the content of the paths that exist. */
   saveOriginals(paths: readonly string[], originals: FileSnapshot): void {
     this.write(ORIGINALS, originals, originals.keys())
     appendPaths(this.directory, RUN_FILES.saved, [...originals.keys()])

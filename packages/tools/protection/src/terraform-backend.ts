@@ -1,4 +1,4 @@
-/** Reads from a Terraform configuration where it keeps its state, and its other blocks. */
+/** Reads the blocks of a Terraform configuration, and finds out where it keeps its state. */
 
 import { INPUT_BYTES_MAX, readTextFile } from '@fourtwelve/files'
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
@@ -39,7 +39,7 @@ export function readBackend(directory: string): Backend | null {
   return { type, paths: type === 'local' ? paths.map((each) => makeAbsolute(directory, each)) : [] }
 }
 
-/** Terraform reads override files last, in the order of their names, and the last backend wins. */
+/** Lists a configuration's files in the order in which Terraform reads them: by name, with override files last. */
 const listConfigurationFiles = (directory: string, files: RegExp = CONFIGURATION_FILE): readonly string[] =>
   listNames(directory)
     .filter((name) => files.test(name))

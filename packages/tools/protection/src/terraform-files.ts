@@ -6,20 +6,24 @@ import { readFileSync } from 'node:fs'
 import { Language, Parser, type Node } from 'web-tree-sitter'
 
 export interface TerraformFile {
-  /** An expression other than a plain string appears as `${EXPRESSION}`. */
+  /** The file's content. An expression other than a plain string appears as `${EXPRESSION}`. */
   readonly content: JsonValue
-  /** The first line that could not be parsed, or null. `content` may lack any block if there is such a line. */
+  /**
+   * The first line that could not be parsed, or null. If there is such a line, any block may be missing from `content`.
+   */
   readonly badLine: number | null
 }
 
-/** Real configurations nest a few blocks, and the settings that matter here are in the first three levels. */
+/** Blocks are read down to this depth, because the settings that matter for protection are never nested deeper. */
 const BLOCK_LEVELS_MAX = 3
 const CACHED_FILES_MAX = 1_000
 
 let parser: Parser | undefined
 const parsed = new Map<string, TerraformFile>()
 
-/** Must have ended before `parseTerraform` is called. The parser is WebAssembly, which loads only asynchronously. */
+/**
+ * Loads the parser, which is WebAssembly and so loads only asynchronously. Await this before calling `parseTerraform`.
+ */
 export async function loadHclParser(): Promise<void> {
   if (parser !== undefined) return
   await Parser.init()
@@ -75,7 +79,8 @@ function convertBody(parent: Node, level: number, source: Source): JsonObject {
   const fields = new Map<string, JsonValue[]>()
   let endOfAttribute = -1
   for (const item of listChildren(parent, 'body').flatMap((body) => listChildren(body, 'attribute', 'block'))) {
-    // The grammar ignores line breaks, so it would take the end of a value that it misreads for the next item's name.
+    // An item on the line where an attribute ends counts as an error. The grammar ignores line breaks, so that item is
+    // probably the rest of a value that was misread.
     if (item.startPosition.row === endOfAttribute) source.badRows.push(endOfAttribute)
     const [name = '', ...labels] = listChildren(item, 'identifier', 'string_lit').map((node) => unquote(read(node)))
     const [expression] = listChildren(item, 'expression')

@@ -10,11 +10,14 @@ import { findKind } from './user-commands.ts'
 export interface Module {
   /** The start of the addresses in the module, such as `module.a.module.b.`. It is empty for the root module. */
   readonly prefix: string
-  /** The directory is null if the module has not been downloaded. */
+  /** The module's directory, or null if the module has not been downloaded. */
   readonly directory: string | null
 }
 
-/** This limit also ends the search in a module that calls itself. Further modules count as not downloaded. */
+/**
+ * The most modules that are read, which also ends the search in a module that calls itself. Further modules count as
+ * not downloaded.
+ */
 const MODULES_MAX = 2_000
 const LOCAL_SOURCE = /^\.\.?[/\\]/
 /** A chain of `moved` blocks is followed for at most this many steps. */

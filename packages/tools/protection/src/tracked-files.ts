@@ -37,8 +37,8 @@ export class TrackedFiles {
   }
 
   /**
-   * Reads and saves paths that were not tracked before. If saving throws, they stay untracked. `earlier` has the user's
-   * content of those that our commands may have overwritten already.
+   * Reads and saves the paths that were not tracked before. If saving throws, they stay untracked. `earlier` has the
+   * user's content of the paths that our commands may have overwritten already.
    */
   track(paths: readonly string[], earlier?: FileSnapshot): void {
     // Another run can start or end while the snapshot is taken, so the runs are listed both before and after it.

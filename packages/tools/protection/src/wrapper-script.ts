@@ -61,7 +61,9 @@ for fourtwelve_word in "$@" $TF_CLI_ARGS; do case $fourtwelve_word in -*) ;; ini
 ${formatRunProgram(settings)}
 `
 
-/** Only a call of Agent or Proxy is reported, so other calls lose no time. */
+/**
+ * Returns the script that wraps `vault` or `bao`. It reports only calls of Agent or Proxy, so that others lose no time.
+ */
 export const formatVaultWrapper = (settings: WrapperSettings): string => `#!${settings.shell}
 ${formatRequestCopies(settings)}
 prepare_call() {
@@ -198,6 +200,6 @@ export function parseReports(text: string): readonly ProgramCall[] {
   })
 }
 
-/** A report lacks the name of the program. */
+/** Converts a wrapper's report to a call of Terraform. The program's name is added, because a report lacks it. */
 export const toTerraformCall = (report: ProgramCall): TerraformCall | null =>
   findTerraformCall({ ...report, words: ['terraform', ...report.words] })

@@ -21,7 +21,7 @@ import {
 /** Why a call must not change state, or else the function to run after the call, if there is one. */
 export type Preparation = { readonly failure: string } | { readonly onEnd: (() => void) | null }
 
-/** Each function copies the files that a call can write. */
+/** For each kind of program, the function that copies the files that a call can write. */
 interface Preparers {
   readonly terraform: (call: TerraformCall) => Preparation
   readonly agent: (call: ProgramCall) => Preparation

@@ -304,7 +304,8 @@ describe('a run fails', () => {
     const faults = [{ fault: 'pause', node: 'n2', request: 2, for: '3s' }] as const
     const error = await simulate({ lag: '1s', faults, given }, ({ url }) => readAsNewUser(url, 1)).catch((e) => e)
     expect(error.cause).toEqual(new Error('Vault returned 412'))
-    // Other tests in this process leave programs that do not end.
+    // The hints about earlier simulations are removed, because other tests in this process leave programs that do not
+    // end.
     const message = error.message.replaceAll(/^An earlier simulation .*\n/gm, '')
     expect(message.replaceAll(/(?<=\.\d{3})\ds/g, 's')).toBe(`simulate: the program failed: Vault returned 412
 

@@ -49,14 +49,17 @@ export function predates(dialect: DialectName, version: string, feature: Feature
   return since !== undefined && isOlder(version, since)
 }
 
-/** Returns whether OpenBao has a version of Vault, as when `--dialect openbao` is used with a file for Vault. */
+/**
+ * Returns whether the dialect is OpenBao but the version is one of Vault, as with `--dialect openbao` on a file for
+ * Vault.
+ */
 export const isForeignVersion = (dialect: DialectName, version: string): boolean =>
   dialect === 'openbao' && (isOlder(version, FIRST_OPENBAO) || version.includes('+ent'))
 
 export const lacksFeature = ({ dialect, version }: ServerConfig, feature: Feature): boolean =>
   !isForeignVersion(dialect, version) && predates(dialect, version, feature)
 
-/** A node asks for each request and each response, so the answer is kept. */
+/** Caches whether a configuration's version lacks the index headers, because a node checks that for every request. */
 const LACKS_INDEX = new WeakMap<ServerConfig, boolean>()
 
 export function lacksIndexHeaders(config: ServerConfig): boolean {
@@ -65,7 +68,7 @@ export function lacksIndexHeaders(config: ServerConfig): boolean {
   return lacks ?? lacksIndexHeaders(config)
 }
 
-/** Returns a request as the server reads it, which is without the consistency headers that its version lacks. */
+/** Returns a request without the consistency headers that the server's version does not know. */
 export function dropUnknownHeaders(config: ServerConfig, request: VaultRequest): VaultRequest {
   if (!lacksIndexHeaders(config)) return request
   const { inconsistentLines: _, ...known } = request

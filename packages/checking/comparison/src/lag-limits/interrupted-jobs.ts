@@ -127,7 +127,7 @@ function listTests(conflict: Conflict, reader: ClientLoad, search: LimitSearch):
 
 interface Interruption {
   readonly schedule: () => Schedule
-  /** This flag is false if the client's routing does not allow the schedule's route. */
+  /** Whether the client's routing allows the route of the schedule. */
   readonly isAllowed: boolean
 }
 

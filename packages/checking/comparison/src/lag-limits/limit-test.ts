@@ -80,7 +80,7 @@ export interface LimitSearch {
   readonly run: RunWorkload
   /** Whether a job that reads a stale value still counts as working. */
   readonly allowsStale?: boolean
-  /** The search tries the workload's own highest lag besides the round ones. */
+  /** The workload's own highest lag, which the search tries in addition to the round lags. */
   readonly ownLag?: Micros
 }
 

@@ -1,4 +1,4 @@
-/** Searches a fixed series of lags, and a workload's own, for the highest one at which jobs work. */
+/** Searches for the highest lag at which jobs work, among a fixed series of lags and the workload's own lag. */
 
 import { micros, milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
 

@@ -46,7 +46,7 @@ export type ChangeName =
   | 'child-batch'
   | 'writers-index'
 
-/** The snippet of `sleep` is a shell command, so other programs get the instruction in words. */
+/** Returns whether all programs can use a shell command, such as the snippet of `sleep`. Others get an instruction. */
 const isScripted = (workload: Scenario): boolean =>
   listPrograms(workload).every((name) => ['cli', 'curl', 'other'].includes(name))
 

@@ -41,7 +41,7 @@ export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, '
   readonly isUnconfirmed?: boolean
   /** Weighs the harmed requests of the audit log that are not simulated, and that the mitigation may not cure. */
   readonly openHarm?: number
-  /** Only a result that the advice would otherwise name is checked with the judge of `run`. */
+  /** What `run` finds with this mitigation. It is present only if the advice would otherwise name the mitigation. */
   readonly inRun?: RunCheck | undefined
 }
 

@@ -3,17 +3,17 @@
 import { explainUnknownUnit, formatDuration, micros, MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
 import type { Range } from './curve.ts'
 
-/** A duration is in milliseconds, and a rate in jobs a second. */
+/** The kinds of values that an axis can have. A duration is in milliseconds, and a rate in jobs a second. */
 export const VALUE_KINDS = ['integer', 'decimal', 'duration', 'rate', 'percent', 'text'] as const
 
 type NumberKind = Exclude<(typeof VALUE_KINDS)[number], 'text'>
 
 /** A scale says what the numbers on an axis mean. */
 export interface Scale {
-  /** The name is a path that `--set` accepts. */
+  /** The swept path, as `--set` accepts it. */
   readonly name: string
   readonly kind: (typeof VALUE_KINDS)[number]
-  /** Only the kind `text` has `texts`. Its values are positions in this list. */
+  /** The values of an axis of the kind `text`. The numbers on such an axis are positions in this list. */
   readonly texts?: readonly string[]
 }
 
@@ -37,7 +37,7 @@ export const addRateUnit = (text: string): string => (/^-?\d+(?:\.\d+)?$/.test(t
 
 const parseMatching = (pattern: RegExp) => (text: string) => (pattern.test(text) ? Number.parseFloat(text) : null)
 
-/** The values of a path have the first of these kinds that can parse them all. */
+/** The kinds of numbers. An axis gets the first kind in this order that can parse all of its values. */
 const NUMBERS: Readonly<Record<NumberKind, NumberSpec>> = {
   integer: { parse: parseMatching(/^-?\d{1,15}$/), format: String, precision: 1 },
   decimal: { parse: parseMatching(/^-?\d{1,9}(?:\.\d{1,6})?$/), format: String, precision: 0.001 },
@@ -69,7 +69,7 @@ export const formatValue = ({ kind, texts }: Scale, value: number): string =>
 
 export type FlagName = 'lag' | 'standbys' | 'rate'
 
-/** These paths describe the cluster and its load. Each also has a flag, and works with the built-in jobs. */
+/** The axes that also have a flag, such as `--lag`. Unlike other paths, they also work with the built-in jobs. */
 export const FLAG_SCALES: Readonly<Record<FlagName, Scale & { readonly kind: NumberKind; readonly example: string }>> =
   {
     lag: { name: 'lag', kind: 'duration', example: 'lag=10ms..5s' },
@@ -113,7 +113,7 @@ function parseFlagAxis(name: FlagName, words: readonly string[], isRange: boolea
   if (parseAll(kind, words)?.every((value) => value >= 0) !== true) return { error: `Use ${name} as in ${example}.` }
   const axis = isRange ? createRange({ name, kind }, words, example) : createList({ name, kind }, words)
   if (name !== 'standbys' || 'error' in axis || isList(axis.values)) return axis
-  // A cluster has few standbys, so their range becomes a list.
+  // A range of standbys is expanded to a list of all its values, because a cluster has only a few standbys.
   const { from, to } = axis.values
   const length = to - from + 1
   return length > VALUES_MAX

@@ -72,7 +72,7 @@ function bends(a: CurvePoint, b: CurvePoint): boolean {
   )
 }
 
-/** Returns both ends, and round numbers between them. `valuesMax` is the approximate limit on their number. */
+/** Returns both ends of the range and round numbers between them, at most about `valuesMax` values in all. */
 export function roundValues({ from, to, precision }: Range, valuesMax: number): readonly number[] {
   const step = roundStep((to - from) / (valuesMax - 1), precision)
   const inner: number[] = []

@@ -1,7 +1,7 @@
 /**
  * Searches a range for the values at which a file begins and ceases to pass.
  *
- * Invariant: the next values depend on the points so far only, so a search can be continued, or run elsewhere.
+ * Invariant: the next values depend only on the points so far, so a search can be continued, or run on another machine.
  */
 
 import { roundTo, roundValues, type Range } from './curve.ts'
@@ -15,7 +15,7 @@ export interface TriedValue {
 /** The approximate limit on the number of values with which a search starts. */
 const FIRST_VALUES_MAX = 7
 const TRIED_VALUES_MAX = 120
-/** Neighbors with this many significant digits differ by at most 1%. */
+/** The search tries values with this many significant digits, so that neighboring values differ by at most 1%. */
 const DIGITS = 3
 
 /** Returns the values to try next, in increasing order. The list is empty if the search is finished. */
@@ -35,8 +35,8 @@ export function nextTriedValues(range: Range, isExact: boolean, tried: readonly 
 }
 
 /**
- * If two values fail for different reasons, the first reason can end before the second begins, however close they are.
- * For example, a short pause harms jobs, and a long one misses a threshold.
+ * Returns whether the verdict may change between two values. That is possible even if both fail, as long as their
+ * reasons differ. For example, a short pause harms jobs, and a long pause misses a threshold.
  */
 const mayHideEnd = ({ obstacles: below }: TriedValue, { obstacles: above }: TriedValue): boolean =>
   below.length + above.length > 0 && !below.some((obstacle) => above.includes(obstacle))

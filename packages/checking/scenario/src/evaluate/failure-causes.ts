@@ -1,4 +1,4 @@
-/** Finds out why a request has made its job fail, as far as the client or a lagging node is the cause. */
+/** Finds out why a request has made its job fail, if the cause is the client or a lagging node. */
 
 import { decide, policyFor } from '@fourtwelve/client'
 import { isBehind, micros, missesWrite, type Micros, type VaultRequest } from '@fourtwelve/protocol'
@@ -13,13 +13,15 @@ export interface FailureCause {
    * - `missing-write`: the node that returned the error lacked a write that the job depends on.
    */
   readonly kind: 'not-retried' | 'retries-ended' | 'timed-out' | 'missing-write'
-  /** The status of the last attempt is 0 if there was no response. */
+  /** The status of the last attempt, or 0 if there was no response. */
   readonly status: number
   /** The time from the first attempt until the client gave up. */
   readonly took: Micros
 }
 
-/** Several jobs of a client have failed for this cause. `took` is their shortest time, and `status` the latest. */
+/**
+ * A cause with the number of a client's jobs that failed for it. `took` is the shortest time, and `status` the latest.
+ */
 export interface CountedCause extends FailureCause {
   readonly client: string
   readonly jobs: number
@@ -30,13 +32,16 @@ export interface CountedCause extends FailureCause {
 const TEMPORARY_STATUSES: ReadonlySet<number> = new Set([0, 429, 502, 503, 504])
 
 interface Circumstances {
-  /** The job depends on these writes. */
+  /** The writes that the job depends on. */
   readonly writes: readonly Exchange[]
-  /** A standby returns 500 while no node is active, so that status is temporary too in a run with faults. */
+  /**
+   * Whether the run has faults. A 500 then counts as temporary too, because a standby returns it while no node is
+   * active.
+   */
   readonly hasFaults: boolean
 }
 
-/** Returns null if the cause is another, such as a wrong password. */
+/** Returns why a request has failed, or null if neither the client nor lag is the cause, as with a wrong password. */
 export function findFailureCause(
   session: Session,
   request: VaultRequest,

@@ -78,7 +78,7 @@ export class JobRecord {
   /** The number of the job's requests, with retries, that the active node handled completely or in part. */
   activeRequests = 0
   isForwarded = false
-  /** The cause of the job's first failure is null if the job has not failed, or if the cause is unknown. */
+  /** The cause of the job's first failure, or null if the job has not failed or the cause is unknown. */
   cause: FailureCause | null = null
   /** The number of responses which said that the node is behind. Vault sends them with the status 412. */
   rejections = 0
@@ -161,7 +161,7 @@ export class JobRecord {
     if (this.#outcome !== 'failed') this.#failure = text
   }
 
-  /** Call this before passing the failed operation to `operation`. */
+  /** Records the cause of the job's first failure. Call this before passing the failed operation to `operation`. */
   noteCause(cause: FailureCause | null): void {
     if (this.#outcome !== 'failed') this.cause = cause
   }

@@ -5,7 +5,7 @@ import type { FaultName } from '@fourtwelve/runtime-contract'
 import type { FaultRow, TimedFault } from '../model/scenario.ts'
 import type { Attempt } from '../requests/operation.ts'
 
-/** The harm of these faults depends on the moment at which they come. */
+/** The faults that count as outages. Their harm depends on whether a job is running when they are injected. */
 const OUTAGES: ReadonlySet<FaultName> = new Set([
   'kill',
   'restart',
@@ -18,11 +18,11 @@ const OUTAGES: ReadonlySet<FaultName> = new Set([
 
 /** An outage can affect requests for this long after its end, because a node needs time to recover. */
 export const RECOVERY: Micros = seconds(5)
-/** This many times are kept from before an outage, and as many from after its start. */
+/** For each client, the times of this many requests before an outage are kept, and of as many after its start. */
 export const OUTAGE_TIMES_MAX = 12
 
 export interface ClientAtOutage {
-  /** A client has met the outage if one of its attempts was lost, or got a server error. */
+  /** Whether the outage has affected the client, so that one of its attempts was lost or got a server error. */
   isMet: boolean
   readonly before: number[]
   readonly after: number[]

@@ -30,7 +30,7 @@ export function extendDefaultLag<File extends Pick<Scenario, 'lag' | 'topology'>
 interface LinkWithoutLag {
   readonly link: LinkId
   readonly secondary: ClusterName
-  /** The names of the clients whose jobs use the secondary. */
+  /** The names of the clients whose jobs use the secondary cluster. */
   readonly users: readonly string[]
 }
 
@@ -55,7 +55,10 @@ function listLinksWithoutLag(scenario: Scenario, written: JsonValue): readonly L
   })
 }
 
-/** Returns the values of `--set` that give the file's default lag to those links. There are none if it has no lag. */
+/**
+ * Returns the values of `--set` that give the file's default lag to the links between clusters that have no lag. The
+ * list is empty if the default lag is 0.
+ */
 export function writeLinkSettings(scenario: Scenario, written: JsonValue): readonly Setting[] {
   const { lag: stated } = asObject(written)
   const lag = isOneLag(stated) ? stated : asObject(stated)['default']

@@ -1,4 +1,4 @@
-/** Plans the repeats that move a single outage onto a job, if it has come between two jobs. */
+/** Plans the repeats that move a single outage into a job, if the outage fell between two jobs in the first run. */
 
 import { formatDuration, micros, milliseconds } from '@fourtwelve/protocol'
 import { OUTAGE_TIMES_MAX, RECOVERY, type ClientAtOutage } from '../evaluate/outage-requests.ts'
@@ -8,9 +8,13 @@ import type { Repeat, UnmetCondition } from './repeat.ts'
 import type { Timeline } from './run-timeline.ts'
 import type { ScenarioRun } from './scenario.ts'
 
-/** After a repeat for each client, an outage gets more only within this many events, which is enough for rare jobs. */
+/**
+ * An outage gets one repeat for each client. Further repeats may take this many events, which is enough for rare jobs.
+ */
 const FURTHER_EVENTS_MAX = 15_000
-/** A client has met an outage at every stage of a job if all its recorded requests have followed within this time. */
+/**
+ * If a client's recorded requests all follow within this time, the outage counts as tested at every stage of its job.
+ */
 const DENSE_TIME = milliseconds(250)
 
 export const listSingleOutages = (
@@ -26,7 +30,7 @@ export const listSingleOutages = (
     const nearest = new Set(lists.flatMap((list) => list.slice(0, 1)))
     const moments = [...new Set([...nearest, ...lists.flat()])]
     if (moments.length === 0) return []
-    // The seed and the lags stay, so that the requests are sent at the same times as in the first run.
+    // The repeats keep the seed and the lags, so that the requests are sent at the same times as in the first run.
     const trial = { default: null, links: new Map(), seed: scenario.seed }
     const repeats = moments.map((moment): Repeat => ({
       trial,
@@ -46,7 +50,10 @@ export const listSingleOutages = (
     ]
   })
 
-/** Lists the times of requests, the nearest first. The outage keeps its order among the other single faults. */
+/**
+ * Lists the times of requests to which the outage can be moved, the nearest first. The outage keeps its order among the
+ * other single faults.
+ */
 function listMoments(
   { faults, duration }: Scenario,
   row: TimedFault,

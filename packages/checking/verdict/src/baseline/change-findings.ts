@@ -22,7 +22,7 @@ function nameSome(texts: readonly string[]): readonly string[] {
   return texts.length <= NAMED_MAX ? texts : [...texts.slice(0, NAMED_MAX - 1), `${rest} more`]
 }
 
-/** `severity` is `note` for what is merely new. */
+/** Returns the outcome for a file that was not compared. Pass `note` as the severity if the file is merely new. */
 export const skipComparison = (why_not: string, severity: 'note' | 'inconclusive' = 'inconclusive'): Compared => ({
   comparison: { why_not },
   findings: listFindings('not-compared', severity, `Not compared: ${why_not}`),
@@ -39,7 +39,7 @@ export const listEditFindings = (edits: readonly string[]): readonly Finding[] =
     edits.length === 0 ? null : `Changed since the baseline: ${nameSome(edits).join('; ')}.`,
   )
 
-/** `advice` says how to decide a figure that is undecided. */
+/** Lists the findings of a comparison. `advice` tells the user how to get a decision on a figure that is undecided. */
 export function listChangeFindings(comparison: ComparedFigures, advice: string): readonly Finding[] {
   const { changes, simulated_changes: simulated = [], simulation } = comparison
   const hasClients = new Set([...changes, ...simulated].map(({ client }) => client)).size > 1
@@ -53,7 +53,8 @@ export function listChangeFindings(comparison: ComparedFigures, advice: string):
   const further = simulated.filter((change) => findCounterpart(change, changes)?.outcome !== 'worse')
   const worse = [...changes, ...further].filter(isWorse)
   if (worse.length > 0) {
-    // A share of harmed jobs can be worse within the tolerance, if it leaves few jobs unharmed.
+    // The text names the tolerance only if all figures exceed it. A share of harmed jobs can count as worse within the
+    // tolerance, if few jobs remain unharmed.
     const isBeyond = worse.every(
       ({ before, after }) => (after ?? Infinity) > (before ?? 0) * (1 + comparison.tolerance),
     )
@@ -61,7 +62,7 @@ export function listChangeFindings(comparison: ComparedFigures, advice: string):
     return listFindings('worse-than-baseline', 'threshold-missed', text)
   }
   const open = changes.filter((change) => !isOk(change))
-  // A live figure that has a simulated one is decided by that.
+  // If a live figure is undecided, the same figure from the simulations decides in its place.
   const noisy = open.filter((change) => findCounterpart(change, simulated)?.outcome === 'ok')
   const undecided = [
     ...open.filter((change) => !findCounterpart(change, simulated)),

@@ -22,7 +22,7 @@ type Changes = Pick<ComparedFigures, 'changes' | 'simulated_changes' | 'simulati
 type Outcome =
   /** `whyNotLive` says why only the simulations of a live run were compared. */
   | (Changes & { readonly whyNotLive?: string })
-  /** `isNoise` is true if the machine did not keep up. */
+  /** `isNoise` is true if the figures were not compared because the machine was overloaded. */
   | { readonly why_not: string; readonly isNoise?: true }
 
 const ADVICE = {
@@ -30,7 +30,10 @@ const ADVICE = {
   saved: 'Save the baseline again, so that its scenario can be simulated with more jobs.',
 }
 
-/** A request may briefly wait for a write of a new client, which no percentage allows if it took no time before. */
+/**
+ * If the scenario has a new client, a time may rise by this much, whatever the common tolerance. A request may briefly
+ * wait for the writes of that client, and no percentage would allow this for a request that took no time before.
+ */
 const NEW_CLIENT_SLACK_MS = 1
 
 const allowFor = (hasNewClient: boolean, tolerances: Tolerances): Tolerances =>
@@ -118,7 +121,10 @@ function compareSaved(before: Side<SavedSample>, after: Side, tolerances: Tolera
   return joinOutcomes(measured, simulated)
 }
 
-/** The simulations decide alone if noise has spoiled the live figures, or if they are worse. */
+/**
+ * Joins the live and the simulated comparison. If the live figures were not compared, the simulations decide alone,
+ * provided that noise was the reason or that they show a worse figure.
+ */
 function joinOutcomes(live: Outcome, simulated: Outcome): Outcome {
   if ('why_not' in simulated) return live
   if ('why_not' in live)

@@ -7,8 +7,8 @@ import { sortedJson } from './pair-clients.ts'
 const VALUE_LENGTH_MAX = 32
 
 /**
- * The values below these keys are shown. All others are hidden, because a body, a path, a user or an expected response
- * may hold a secret.
+ * The keys whose values are shown in an edit. All other values are hidden, because a body, a path, a user or an
+ * expected response may hold a secret.
  */
 const PUBLIC = {
   file: 'name dialect seed duration cooldown topology lag network disk server cores active_busy client balancing platform faults --mitigation',

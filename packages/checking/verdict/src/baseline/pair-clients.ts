@@ -6,9 +6,12 @@ import { getWrittenName, type ClientLoad, type Scenario } from '@fourtwelve/scen
 export interface PairedClients {
   /** Maps each client that has a partner to the partner's name in the baseline. */
   readonly partners: ReadonlyMap<string, string>
-  /** In this scenario of the baseline, renamed clients have their new names, from which their random streams derive. */
+  /**
+   * The scenario of the baseline, with renamed clients under their new names. A client's random streams derive from its
+   * name, so both scenarios then draw the same numbers.
+   */
   readonly renamed: Scenario
-  /** Each of these new clients sends all requests of one that is gone, and so may be that client with changes. */
+  /** The new clients that may be edited versions of a client that is gone, because they send all of its requests. */
   readonly doubtful: readonly { readonly name: string; readonly gone: string }[]
 }
 
@@ -20,7 +23,7 @@ export const sortedJson = (value: unknown): string =>
     isMapping(inner) ? Object.fromEntries(Object.entries(inner).toSorted(([a], [b]) => (a < b ? -1 : 1))) : inner,
   )
 
-/** A client that is split among programs has a copy for each. */
+/** Lists the clients with this name in the file. A client that is split among programs has a copy for each program. */
 const listCopies = ({ clients }: Scenario, name: string): readonly ClientLoad[] =>
   clients.filter((client) => getWrittenName(client) === name)
 

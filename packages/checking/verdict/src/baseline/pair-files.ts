@@ -2,18 +2,20 @@
 
 export interface NamedFile {
   readonly path: string
-  /** The name of the file's scenario is null if it is not known. */
+  /** The name of the file's scenario, or null if it is not known. */
   readonly name: string | null
 }
 
-/** A baseline may have been saved on Windows, or with paths that begin with `./`. */
+/**
+ * Splits a path at slashes and backslashes, and drops `.`, because a baseline may have been saved on another system.
+ */
 const splitPath = (path: string): readonly string[] => path.split(/[/\\]/).filter((part) => part !== '' && part !== '.')
 
 export const normalizePath = (path: string): string => splitPath(path).join('/')
 
 /**
  * Returns how well two files match, or 0 if they do not. Paths that end alike match too, because the baseline may have
- * been saved in another directory. The name decides only what the paths leave open.
+ * been saved in another directory. The scenario's name only breaks a tie between paths.
  */
 function rateMatch(file: NamedFile, saved: NamedFile): number {
   const [own, other] = [splitPath(file.path).toReversed(), splitPath(saved.path).toReversed()]
@@ -21,7 +23,10 @@ function rateMatch(file: NamedFile, saved: NamedFile): number {
   return 2 * shared + Number(file.name !== null && file.name === saved.name)
 }
 
-/** A file gets no partner if several match it equally well, so the order of both lists changes nothing. */
+/**
+ * Pairs each file with its best match in the baseline. A file gets no partner if several match it equally well, so that
+ * the order of the lists does not matter.
+ */
 export function pairFiles<Saved extends NamedFile>(
   files: readonly NamedFile[],
   saved: readonly Saved[],

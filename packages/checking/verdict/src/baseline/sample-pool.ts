@@ -23,7 +23,7 @@ export class SamplePool {
     for (const time of simulated.run.measurements.jobTimes(this.#client).sorted()) this.#times.push(time)
   }
 
-  /** Pools with the same `seed` count as having had the same lags and faults. */
+  /** Returns the joined sample. Two samples with the same `seed` count as having had the same lags and faults. */
   take(seed: number | null): Sample {
     const samples = this.#samples
     const add = (total: Total): number => sumBy(samples, (one) => one[total])

@@ -9,7 +9,7 @@ import { sortedJson } from './pair-clients.ts'
 import { SamplePool } from './sample-pool.ts'
 import type { SampledRun } from './take-sample.ts'
 
-/** With this many jobs, a p99 rests on 20 of them. */
+/** Each client should get this many jobs, so that 20 of them are slower than its p99. */
 export const JOBS_WANTED = 2_000
 /** While a figure is undecided, a client gets up to this many jobs. */
 const JOBS_MAX = 8_000
@@ -24,23 +24,25 @@ const START_EVENTS = { cluster: 200, given: 20 }
 
 export interface SimulateOptions {
   readonly tolerances: Tolerances
-  /** The file's own simulation saves that of the first seed. */
+  /**
+   * The run that was already made of the new file. It is reused, so that the first seed need not be simulated again.
+   */
   readonly firstRun?: (SampledRun & { readonly events: number }) | undefined
-  /** Is called after each seed, with the jobs of the client that has the fewest. */
+  /** Reports progress after each seed, as the number of jobs of the client that has the fewest. */
   readonly onSeed?: ((jobs: number) => void) | undefined
 }
 
 interface SimulatedChanges {
   readonly seeds: number
   readonly duration: Micros
-  /** Maps each client to the number of its jobs in the scenario that gave it fewer. */
+  /** Maps each client to its number of jobs, in whichever of the two scenarios it had fewer. */
   readonly jobs: ReadonlyMap<string, number>
   readonly changes: readonly FigureChange[]
 }
 
 type Outcome = SimulatedChanges | { readonly why_not: string }
 
-/** Returns a text with all that the jobs depend on, except for the seed and the duration. */
+/** Returns a text with everything that the jobs depend on, except for the seed and the duration. */
 function describeJobs(scenario: Scenario): string {
   const { given, clients } = scenario
   return sortedJson({
@@ -58,7 +60,7 @@ function describeJobs(scenario: Scenario): string {
 
 export const haveSameJobs = (before: Scenario, after: Scenario): boolean => describeJobs(before) === describeJobs(after)
 
-/** `clients` has the names of those to compare. */
+/** Simulates both scenarios, and compares the figures of the clients that `clients` names. */
 export function simulateBoth(
   before: Scenario,
   after: Scenario,
@@ -67,19 +69,20 @@ export function simulateBoth(
 ): Outcome {
   const whole = addSeeds(before, after, clients, options)
   if ('why_not' in whole || whole.changes.some(isWorse)) return whole
-  // A busy client can use up the budget before a rare one has shown its slowest jobs, so rare ones also run alone.
+  // Clients with few jobs are also simulated alone, because a busy client can use up the budget before they have
+  // enough.
   const rare = clients.filter((name) => (whole.jobs.get(name) ?? 0) < JOBS_WANTED)
   if (rare.length === 0) return whole
   const [from, to] = [keepClients(before, rare), keepClients(after, rare)]
   if (to.clients.length === after.clients.length && from.clients.length === before.clients.length) return whole
   const { tolerances, onSeed } = options
-  // The other clients cannot have hidden a change that the rare ones do not have.
+  // If the rare clients are the same in both scenarios, simulating them alone cannot show a change.
   if (haveSameJobs(from, to)) return whole
   const alone = addSeeds(from, to, rare, { tolerances, onSeed })
   if ('why_not' in alone) return whole
   const changes = whole.changes.map((change) => {
     const other = findCounterpart(change, alone.changes)
-    // A doubt that the busy clients may have caused remains.
+    // A figure that is not `ok` beside the busy clients stays so, because those clients may be the cause.
     return other === undefined || (isOk(other) && !isOk(change)) ? change : other
   })
   return { ...whole, changes, jobs: new Map([...whole.jobs, ...alone.jobs]) }
@@ -157,8 +160,9 @@ function addSeeds(
       const changes = compare(after.seed)
       if (changes.some(isWorse) || changes.every(isOk)) break
     } else if (seeds >= nextLook) {
-      // Each early look is a chance of a false alarm, so looks are rare, and count each shared lag or fault only once.
-      // The 412s end nothing early, because only more jobs may show the gain that excuses them.
+      // This loop checks for an early end only rarely, because each check can raise a false alarm. For the same reason,
+      // a lag or fault that jobs share counts only once. More 412s never end the loop early, because further jobs may
+      // show a gain that makes up for them.
       if (compare(null).some((change) => isWorse(change) && change.figure !== 'http_412_per_job')) break
       nextLook *= 2
     }

@@ -30,7 +30,10 @@ export function simulateForSample(scenario: Scenario): SampledRun | null {
   }
 }
 
-/** `findTime` returns microseconds, Infinity for a failed job, or undefined if there is no job. */
+/**
+ * Lists the percentiles of a sample. `findTime` returns microseconds, Infinity for a failed job, or undefined if there
+ * is no job.
+ */
 export const listPercentiles = (findTime: (percent: number) => number | undefined): Sample['job_time_ms'] =>
   Object.fromEntries(
     SAMPLED_PERCENTS.map((percent) => {

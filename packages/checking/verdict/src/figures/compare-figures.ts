@@ -32,11 +32,11 @@ export function compareFigures(
 
   const [earlier, names] = [listClients(before), listClients(after)]
   const isPartial = earlier.some((name) => before.samples.get(name)?.active_requests === undefined)
-  // A partial sample covers only one copy of a client that is split among programs.
+  // A partial sample from release 2.0.0 covers only one program of a client that is split among several.
   const isSplit = after.definition?.scenario.clients.some(({ arrival }) => arrival.share !== undefined) === true
   const ofClients = isPartial && isSplit ? [] : names.flatMap((name) => compare(name, name))
   if (ofClients.length > 0 && !isPartial) return { changes: ofClients }
-  // The figures of all clients together also change if a client is added or removed.
+  // A worse figure of all clients together is only undecided if a client was added or removed, which may be the cause.
   const hasOtherClients = !isSplit && earlier.length > 0 && earlier.length !== names.length
   const ofAll = compare(null, null).map((change): FigureChange =>
     hasOtherClients && isWorse(change) ? { ...change, outcome: 'undecided' } : change,

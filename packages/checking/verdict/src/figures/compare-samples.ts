@@ -6,12 +6,16 @@ import { SAMPLED_PERCENTS, type Sample, type SavedSample } from './sample.ts'
 /** A difference must exceed this many standard errors. Chance does that in about 1 of 740 tests. */
 const Z_MIN = 3
 
-/** More 412s are the cost of retrying sooner or longer, if the p95 or the share of failed jobs falls to this part. */
+/**
+ * More 412s are accepted as the cost of better retries if the p95, or the share of failed jobs, falls to this fraction
+ * of its earlier value.
+ */
 const GAIN = { p95: 2 / 3, failed: 0.9 }
 
 /**
- * If many jobs are harmed already, a tenth of them is a large part of the others. So the common tolerance applies to at
- * most this part of the unharmed jobs: with 10%, up to 2% of them may be harmed too.
+ * Limits the common tolerance for shares of harmed jobs. If most jobs are harmed already, 10% more could be all the
+ * others. The tolerance therefore applies to at most `ofOthers` of the unharmed jobs: with 10%, up to 2% of them may be
+ * harmed too.
  */
 const HARM: { readonly figures: readonly Figure[]; readonly ofOthers: number } = {
   figures: ['failed_share', 'stale_share'],
@@ -60,7 +64,7 @@ function hasGained(before: SavedSample, after: Sample): boolean {
   return failsLess(before, after) || (p95.after < p95.before && p95.after <= p95.before * GAIN.p95)
 }
 
-/** Returns whether more jobs than before are slower than some cut between the two values of a percentile. */
+/** Returns whether significantly more jobs than before exceed some time between the old and the new percentile. */
 function hasTimeRisen(before: SavedSample, after: Sample, percent: number, tolerance: number): boolean {
   return SAMPLED_PERCENTS.some((earlier) => {
     const cut = readTime(before, earlier) * (1 + tolerance) + Math.max(before.noise_ms, after.noise_ms)
@@ -71,8 +75,9 @@ function hasTimeRisen(before: SavedSample, after: Sample, percent: number, toler
 }
 
 /**
- * Returns the samples of the jobs that succeeded if a percentile falls on a failed job in both, where it would hide any
- * slowdown. Jobs that no longer fail may rightly be slow, so they get no such comparison.
+ * Returns the samples of only the jobs that succeeded, if the percentile falls on a failed job in both samples and
+ * would so hide any slowdown. Returns null if fewer jobs fail than before, because the rescued jobs may rightly be
+ * slow.
  */
 function selectSucceeded(before: SavedSample, after: Sample, percent: number): readonly [SavedSample, Sample] | null {
   const isHidden = [before, after].every((one) => readTime(one, percent) === Infinity && (one.succeeded?.jobs ?? 0) > 0)
@@ -84,7 +89,7 @@ function selectSucceeded(before: SavedSample, after: Sample, percent: number): r
     : null
 }
 
-/** Both samples must have jobs. A figure that the earlier sample lacks is left out. */
+/** Compares each figure that the earlier sample has. Both samples must have jobs. */
 export function compareSamples(
   before: SavedSample,
   after: Sample,
@@ -123,12 +128,12 @@ export function compareSamples(
     if (earlier === undefined) return []
     const to = { mean: after[total] / after.jobs, square: after[squares] / after.jobs }
     const mean = earlier / before.jobs
-    // If the squares were not saved, the earlier number is taken to vary as much as the new one.
+    // If the earlier sample lacks the sum of squares, it is assumed to have the same variance as the new sample.
     const square = (before[squares] ?? before.jobs * (mean ** 2 + to.square - to.mean ** 2)) / before.jobs
     return [judge(figure, mean, to.mean, hasRisen(before, after, { mean, square }, to))]
   }
   const forwarded = compareMean('forwarded_share', 'forwarded_jobs')
-  // A tolerance for forwarding also accepts the forwarded requests on the active node, unless the load has its own.
+  // A tolerance for `forwarded` also covers the load that forwarding adds, unless `load` has a tolerance of its own.
   const acceptsForwarding =
     byFigure.forwarded_share !== undefined && byFigure.active_requests_per_job === undefined && forwarded.every(isOk)
   const isLoadForwarded = isWithin(readDirectLoad(before), readDirectLoad(after), common)
@@ -149,7 +154,10 @@ export function compareSamples(
 
 type Total = keyof Sample & (`${string}_jobs` | `active_${string}` | `http_412${string}`)
 
-/** Returns the requests that a job sent straight to the active node. A forwarded job has at least one other. */
+/**
+ * Returns the number of requests per job that went straight to the active node. If the sample lacks the number of
+ * forwarded requests, each forwarded job counts as one such request.
+ */
 const readDirectLoad = ({ jobs, active_requests = 0, forwarded_jobs = 0, forwarded_requests }: SavedSample): number =>
   (active_requests - (forwarded_requests ?? forwarded_jobs)) / jobs
 

@@ -20,31 +20,35 @@ export const describeMachine = ({ machine }: Origin): string =>
 
 export interface Definition {
   readonly scenario: Scenario
-  /** This is the scenario's file as plain data, with its flags. */
+  /** The scenario's file as plain data, with its flags applied. */
   readonly written: JsonObject
 }
 
 /** A side is a file of `run`, a row of `bench`, or the counterpart of either in the baseline. */
 export interface Side<One extends SavedSample = Sample> {
   readonly origin: Origin
-  /** A side without a definition is compared by its figures alone. */
+  /**
+   * The side's scenario. If it is null, the side cannot be simulated again, and only its saved figures are compared.
+   */
   readonly definition: Definition | null
-  /** The samples are those of the side's own run. A scenario that has not been run has none. */
+  /** The samples of the side's own run. The map is empty if the scenario has not been run. */
   readonly samples: Samples<One>
-  /** A live side may have the samples of one simulation, which no machine disturbs. */
+  /** For a live side, the samples of one simulation of the same scenario, which the machine's load cannot affect. */
   readonly simulated?: Samples<One> | undefined
 }
 
 export interface ComparedFigures {
-  /** This is the origin of the baseline. */
+  /** The origin of the baseline. */
   readonly origin: Origin
   readonly tolerance: number
-  /** These figures have a tolerance of their own. Null accepts any change. */
+  /** The figures that have a tolerance of their own. A tolerance of null accepts any change. */
   readonly tolerances: Readonly<Partial<Record<Figure, number | null>>>
   readonly changes: readonly FigureChange[]
-  /** If `changes` has live figures, these are the changes of the simulations beside them. */
+  /** The changes in the simulations of both scenarios. This field is present only if `changes` has live figures. */
   readonly simulated_changes?: readonly FigureChange[]
-  /** Says how both scenarios were simulated. `seeds` is 0 if they have the same jobs. */
+  /**
+   * Says how both scenarios were simulated. `seeds` is 0 if no simulation was needed, because their jobs are the same.
+   */
   readonly simulation?: {
     readonly seeds: number
     readonly duration_ms: number

@@ -34,11 +34,11 @@ export interface FigureChange {
   readonly after: number | null
   /** `ok` means that the figure is within the tolerance, or better. */
   readonly outcome: 'ok' | 'undecided' | 'worse'
-  /** The figure is `ok` beyond its tolerance, because it is the cost of a gain, a new client or a tolerated change. */
+  /** The figure exceeds its tolerance but is `ok`, because a gain, a new client or a tolerated change explains it. */
   readonly is_accepted?: true
   /** The percentile falls on a failed job in both results, so the values are those of the jobs that succeeded. */
   readonly is_of_succeeded?: true
-  /** The stalls of the machine have distorted these values. */
+  /** The sides whose value is not valid, because the machine stalled while it was measured. */
   readonly invalid?: readonly ('before' | 'after')[]
 }
 

@@ -18,11 +18,11 @@ export interface Sample {
   /** The squares of each job's requests on the active node add up to this number, which gives their variance. */
   readonly active_squares: number
   readonly http_412: number
-  /** The squares of each job's 412s add up to this number. */
+  /** The sum of the squares of each job's number of 412s, from which their variance is computed. */
   readonly http_412_squares: number
   /** Maps a name such as `p50` to the time of that percentile, or to null if it falls on a failed job. */
   readonly job_time_ms: Readonly<Record<string, number | null>>
-  /** A sample of many simulations also has the number and the times of the jobs that did not fail. */
+  /** The number and the times of the jobs that did not fail. Only a sample of several simulations has this field. */
   readonly succeeded?: Pick<Sample, 'jobs' | 'job_time_ms'>
   /** The stalls of the machine have distorted these of the percentiles 95 and 99. */
   readonly invalid_percentiles: readonly number[]

@@ -27,13 +27,18 @@ import { listAllRoutes, listDistinctStandbys, routeClient } from './routes.ts'
 
 export interface Plan {
   readonly scenario: Scenario
-  /** The control has the same jobs on the active node and without lag, so its harm has another cause. */
+  /**
+   * Returns the control, which runs the same jobs on the active node without lag. Harm that it shows has another cause.
+   */
   readonly createControl: () => Scenario
-  /** The forced routes use the standby with this number. It is null if the routes are random. */
+  /** The number of the standby that the forced routes use, or null if the routes are random. */
   readonly standby: number | null
-  /** A plan with `real` has shorter pauses than any job. If it shows harm, these plans decide in its place. */
+  /**
+   * The plans with jobs that really exist. They are present if this plan combines shorter pauses than any one job has,
+   * and are run to confirm the harm that it shows.
+   */
   readonly real?: readonly Plan[]
-  /** The plan adds a write that its jobs are allowed to miss, so their stale reads do not count. */
+  /** Makes only failed jobs count as harm, because the plan adds a write that its jobs are allowed to miss. */
   readonly countsOnlyFailures?: true
 }
 
@@ -78,7 +83,7 @@ const createControl = (scenario: Scenario): Scenario =>
  */
 export function* listForcedPlans(file: Scenario): Generator<Plan> {
   const depths = file.clients.map((client) => listChain(client, file.clients).length)
-  // The active node of a secondary lags too, and harms a job that no standby has delayed.
+  // With several clusters, a route over only the active node is tried too, because a secondary's active node also lags.
   const onActive = file.topology.length > 1 ? [ON_ACTIVE] : []
   const routes = file.clients.map((client) => [...new Set([...listAllRoutes(client), ...onActive])])
   const quickJobs = listQuickJobs(file)
@@ -116,8 +121,8 @@ export const sharesData = (file: Scenario): boolean =>
   )
 
 /**
- * Returns a plan with up to `jobsMax` jobs of each client, for the harm that takes several jobs on different nodes.
- * Each request goes to a random node, and all its retries to the same one.
+ * Returns a plan with up to `jobsMax` jobs of each client, to find harm that needs several jobs on different nodes.
+ * Each request goes to a random node, and all its retries go to that node too.
  */
 export function createRandomPlan(file: Scenario, seed: number, jobsMax: number): Plan {
   const clients = file.clients.map((client): ClientLoad => ({

@@ -1,25 +1,27 @@
-/** Reduces each client to the few jobs that leave a standby the least time. */
+/** Reduces each client to its few quickest jobs, which give a standby the least time to catch up. */
 
 import { listQuickestJobs } from '@fourtwelve/comparison'
 import { micros, milliseconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import { findHighestTried, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 
 const FORCED_JOBS = 2
-/** A closed loop with up to this many sessions gets a job in each, so that a further job can follow them. */
+/** A closed loop runs one job in each of at most this many sessions, and then one more job. */
 const SESSIONS_MAX = 8
 /** The requests of a job take about this long at most, apart from their pauses and the lag. */
 const JOB_TIME: Micros = milliseconds(200)
 
 const listAheads = ({ arrival }: ClientLoad): readonly Micros[] => ('ahead' in arrival ? arrival.ahead : [])
 
-/** Takes the shortest entry of each list of pauses, and a single time by which a reader starts before its writer. */
+/** Replaces each list of pauses with its shortest entry, and makes a reader start `ahead` of its writer. */
 const fixPauses = ({ arrival, flow, ...client }: ClientLoad, ahead: number): ClientLoad => ({
   ...client,
   arrival: 'ahead' in arrival && arrival.ahead.length > 0 ? { ...arrival, ahead: [micros(ahead)] } : arrival,
   flow: flow.map((request) => ({ ...request, longerPauses: undefined })),
 })
 
-/** `bound` has the shortest of each pause. If no job has them all, `real` has the quickest jobs that exist. */
+/**
+ * In `bound`, every pause is at its shortest. If no single job has all those pauses, `real` has the quickest real jobs.
+ */
 interface QuickJobs {
   readonly bound: readonly ClientLoad[]
   readonly real: readonly (readonly ClientLoad[])[]

@@ -17,11 +17,14 @@ import { statesRetry, type ClientLoad, type FlowRequest, type Scenario } from '@
 const isBalanced = (client: ClientLoad): boolean =>
   (canSwitchNodes(client) || client.routing.kind === 'sticky') && client.flow.some(({ node }) => node === null)
 
-/** A client that names its nodes can still be lucky with the waits between its retries, or with a list of pauses. */
+/**
+ * Returns whether a client has random waits, between its retries or from a list of pauses. Such a client can be lucky
+ * even if it names its nodes.
+ */
 const drawsWaits = ({ mitigation, retry, flow }: ClientLoad): boolean =>
   mitigation !== 'none' || statesRetry(retry) || flow.some(({ longerPauses }) => longerPauses !== undefined)
 
-/** Returns whether luck can decide if a job of the file meets a lagging node, or outlasts the lag. */
+/** Returns whether luck can decide if a job of the file reaches a lagging node, or retries for longer than the lag. */
 export function hasUnluckyJobs(scenario: Scenario): boolean {
   const { clients, topology, expect } = scenario
   const hasSecondary = topology.length > 1
@@ -31,7 +34,9 @@ export function hasUnluckyJobs(scenario: Scenario): boolean {
   )
 }
 
-/** Sends the requests that the load balancer would route along `route`, on which `standby` stands for the standbys. */
+/**
+ * Forces a client's requests onto `route` instead of the load balancer's choice. `standby` numbers the standby to use.
+ */
 export function routeClient({ topology }: Scenario, client: ClientLoad, route: Route, standby: number): ClientLoad {
   if (!isBalanced(client)) return client
   const flow = client.flow.map((request, at) => {
@@ -43,8 +48,9 @@ export function routeClient({ topology }: Scenario, client: ClientLoad, route: R
 }
 
 /**
- * A 412 for an earlier write can hide a stale read, because the retry outlasts both. The further routes therefore begin
- * on the standby, which gets it up to date, leave it for a write, and return to it for one later request.
+ * Lists the routes to try for a client. Some begin on the standby, leave it for a write, and return to it for one later
+ * request. These routes are needed because a 412 for an earlier write can hide a stale read: the retry waits until the
+ * standby has both writes.
  */
 export function listAllRoutes(client: ClientLoad): readonly Route[] {
   if (!isBalanced(client)) return [ON_ACTIVE]
@@ -63,7 +69,9 @@ export function listAllRoutes(client: ClientLoad): readonly Route[] {
   return [...new Map([...listRoutes(client), ...returning].map((route) => [listNodes(route), route])).values()]
 }
 
-/** Standbys are alike if they have the same lag, and no request names them. The first stands for all such standbys. */
+/**
+ * Lists one standby of each kind. Standbys are of the same kind if they have the same lag, and no request names them.
+ */
 export function listDistinctStandbys(scenario: Scenario): readonly number[] {
   const named = listNamedStandbys(scenario)
   const describe = (number: number): string =>
@@ -75,6 +83,6 @@ export function listDistinctStandbys(scenario: Scenario): readonly number[] {
     ])
   const kinds = listStandbys(scenario).map(describe)
   const distinct = listStandbys(scenario).filter((_, at) => kinds.indexOf(kinds[at] ?? '') === at)
-  // Without a choice of standbys, the jobs still need one run for their waits.
+  // Even if no route can be chosen, one run is needed to try the shortest waits.
   return distinct.length > 0 && scenario.clients.some(isBalanced) ? distinct : [1]
 }

@@ -147,7 +147,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
         check &&
         (async (mitigation) => {
           line.update(() => `running the file with ${mitigation.name}`)
-          // A check can block this thread for seconds.
+          // A pending Ctrl-C is handled first, because the check can block this thread for seconds.
           await deliverSignals()
           signal?.throwIfAborted()
           return check(mitigation)
@@ -188,7 +188,8 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       const reasons = report.notApplicable.map(({ mitigation, reason }) => `${mitigation} (${reason})`)
       throw new UserError(`none of these mitigations applies to ${workload.name}: ${reasons.join(', ')}`)
     }
-    // The warnings follow valid figures, which can scroll them off the screen. UNKNOWN always comes last.
+    // Warnings usually come last, so that the figures do not scroll them off the screen. But UNKNOWN must be the last
+    // line.
     if (report.result.verdict !== 'pass') printWarnings()
     print(report, options, io)
     if (options.report !== undefined) {

@@ -55,7 +55,10 @@ export function judgeFile(file: Omit<RunSource, 'options'>, flags: Flags, scenar
   }
 }
 
-/** The seeds draw only lags, so they can miss the file's own faults, spikes, traces and unlucky jobs. */
+/**
+ * Repeats the file as `run` does. The seeds draw only lags, so they can miss the file's own faults, spikes, traces and
+ * unlucky jobs.
+ */
 function repeatFile(
   file: Omit<RunSource, 'options'>,
   { set, lag, mitigation }: Flags,
@@ -80,7 +83,9 @@ function repeatFile(
   return { findings, command: isHarmful ? ((report && findRepeatCommand(report)) ?? own) : null }
 }
 
-/** A larger file gets its unlucky jobs without a whole run, because --for could not stop that run. */
+/**
+ * A file with more jobs than this is not run as a whole, because --for could not stop that. Only its unlucky jobs are.
+ */
 const WHOLE_RUN_JOBS_MAX = 2_000
 
 const estimateJobs = ({ clients, duration }: Scenario): number =>

@@ -58,7 +58,6 @@ export const maskMessage = (
   sources: SecretSources,
 ): string => createMask(listRepeatWords(words, flags, ['baseline']), listNamedSecrets(sources)).maskText(message)
 
-/** Returns the report with its secrets masked. */
 export function maskReport(
   report: GradeReport,
   words: readonly string[],

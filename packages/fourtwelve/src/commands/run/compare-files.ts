@@ -10,7 +10,7 @@ import type { RunOptions } from '../../inputs/run-options.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { LoadedFile, ValidFile } from './load-file.ts'
 
-/** Returns null without `--baseline`. */
+/** Compares a file's run with the baseline. Returns null without `--baseline`. */
 export type CompareFile = (file: ValidFile, report: RunReport, origin: Origin, io: Io) => Promise<Compared | null>
 
 /** Throws UserError if the baseline cannot be read. */

@@ -11,7 +11,7 @@ import { readScenario } from '../../inputs/shipped-scenarios.ts'
 export interface ValidFile {
   readonly file: string
   readonly scenario: Scenario
-  /** The findings are the warnings and notes about the file. */
+  /** The warnings and notes from loading the file. */
   readonly findings: readonly Finding[]
   readonly source: Source
 }
@@ -28,7 +28,10 @@ export function loadRunFile(file: string, options: RunOptions, readText: ReadTex
   return { file, scenario: loaded.scenario, findings, source }
 }
 
-/** Throws UserError if one of several files is missing, empty or a result, and so was meant for `--json`. */
+/**
+ * Throws UserError for a mistake such as `run a.yaml --json out.json`, in which the JSON file was meant as the output.
+ * Such a file is recognized by being missing, empty or an earlier result.
+ */
 export function refuseJsonTarget(files: readonly string[], readText: ReadText): void {
   const file = (files.length > 1 ? files : []).find((one) => {
     if (!/\.(?:nd)?json$/i.test(one)) return false

@@ -1,4 +1,4 @@
-/** Names the files of `run` in its output. A file whose name another one has too is shown with its path. */
+/** Names the files of `run` in its output. Files that have the same name are shown with their paths. */
 
 import { truncate } from '@fourtwelve/text'
 import { basename, extname } from 'node:path'

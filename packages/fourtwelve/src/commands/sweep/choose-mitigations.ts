@@ -1,4 +1,4 @@
-/** Chooses the mitigations that get a curve. */
+/** Chooses the mitigations for which a sweep measures a curve. */
 
 import {
   findObstacle,
@@ -32,11 +32,11 @@ const DEFAULT_MITIGATIONS: readonly string[] = [
 
 interface Chosen {
   readonly applicable: readonly Mitigation[]
-  /** `leftOut` maps the name of each other mitigation to the reason why it does not apply. */
+  /** Maps the name of each mitigation that was left out to the reason why it does not apply. */
   readonly leftOut: ReadonlyMap<string, string>
 }
 
-/** Throws UserError if no mitigation applies. By default, a sweep over a path has only the file as it is. */
+/** Throws UserError if no mitigation applies. Without `only`, a sweep over a path runs the file with no mitigation. */
 export function chooseMitigations(
   { name: workload, scenario }: { readonly name: string; readonly scenario: Workload },
   only: readonly Mitigation[] | undefined,

@@ -107,7 +107,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const [first = 0] = firstValues
   const fileWarnings = new Set<string>()
   const warn = (warning: string): void => void fileWarnings.add(warning)
-  // `checkPathSweep` finds the warnings of a sweep over a path.
+  // A sweep over a path collects no warnings here, because `checkPathSweep` finds those that hold for all its values.
   const warnOfWorkload = judged === null ? warn : undefined
   const origin = { ...others[0], [axis.name]: first }
   const loaded = load(origin, warnOfWorkload)
@@ -137,7 +137,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     mitigations: applicable.map(({ name }) => name),
     not_applicable: [...leftOut.keys()],
     left_out: Object.fromEntries(leftOut),
-    // Unlike a comparison, `run` guesses nothing about the user's programs.
+    // A sweep over a path has no assumptions, because `run` judges it and guesses nothing about the user's programs.
     ...(judged === null && { assumptions: listAssumptions(scenario) }),
     axis: axis.name,
     ...(judged !== null && { axes: over.map(({ values, ...scale }) => ({ ...scale, is_range: !isList(values) })) }),

@@ -1,4 +1,4 @@
-/** The file of a sweep over a path. Each point is what `run --set` would make of that file. */
+/** Loads the file of a sweep over a path. At each point, the file is run as `run --set PATH=VALUE` would run it. */
 
 import { tryMitigation, type Axis, type Coordinates, type Mitigation } from '@fourtwelve/comparison'
 import { getOrCreate, groupBy } from '@fourtwelve/protocol'
@@ -12,18 +12,18 @@ import { checkGiven, listFlags, type WorkloadOptions } from '../../inputs/worklo
 import type { PointTask } from '../../runners/judge-point.ts'
 
 interface JudgedFile {
-  /** `readText` returns the same text whenever it reads a path. */
+  /** Reads a file. It returns the same text whenever it reads the same path. */
   readonly readText: ReadText
-  /** Throws UserError if `run` would refuse the values. */
+  /** Loads the scenario with the values of a point. Throws UserError if `run` would refuse those values. */
   readonly load: (at: Coordinates, warn?: (warning: string) => void) => Scenario
-  /** Returns the file with the values, as plain data in JSON. */
+  /** Returns the file as JSON text, with the values of a point. */
   readonly write: (at: Coordinates) => string
   readonly listSettings: (at: Coordinates) => readonly Setting[]
   readonly createTask: (at: Coordinates, mitigation: Mitigation) => PointTask
   readonly writeCommand: (at: Coordinates, mitigation: string) => string
 }
 
-/** `path` is one of the swept paths, which error messages name. */
+/** Opens the file of a sweep over a path. `path` is the swept path that error messages name. */
 export function openJudgedFile(
   file: string | undefined,
   path: string,
@@ -108,7 +108,7 @@ export function checkPathSweep(
   for (const axis of over) checkEffect(file, axis, places, mitigations)
 }
 
-/** A flag or a mitigation replaces a swept value if it turns different values into the same scenario. */
+/** Throws UserError if a flag or a mitigation overrides the swept values, so that they all give the same scenario. */
 function checkEffect(
   file: JudgedFile,
   axis: Axis,
@@ -122,7 +122,7 @@ function checkEffect(
   const countDifferent = (all: readonly unknown[]): number => new Set(all.map((one) => JSON.stringify(one))).size
   if (along.length > 1 && countDifferent(along.map(file.write)) === 1)
     throw new UserError(`--over ${name} has no effect, because another flag replaces its values: remove that flag`)
-  // A single value is compared with the one in the file.
+  // If the axis has only one value, that value is compared with the file's own.
   const scenarios = (along.length === 1 && mitigations.length > 0 ? [...along, others] : along).map((at) =>
     file.load(at),
   )

@@ -18,5 +18,5 @@ export const FAST: string = writeJob('60ms')
 export const SLOW: string = writeJob('100ms')
 export const STEPS = 'steps: [{ get: sys/mounts, node: n0, expect: 200 }]'
 
-/** Append this client to a file of `writeJob`. */
+/** A second client, to append to a file of `writeJob`. */
 export const WEB = '  - { name: web, arrival: { rate: 600/s }, routing: n1, flow: [{ get: auth/token/lookup-self }] }\n'

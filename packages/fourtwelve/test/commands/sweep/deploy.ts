@@ -21,7 +21,7 @@ clients:
 ${more}
 `
 
-/** `text` is the standard output on one line. */
+/** Runs `sweep` on a file. The `text` of the result is the standard output on one line. */
 export async function sweep(file: string, flags: string, ...more: string[]) {
   const ended = await command(['sweep', 'a.yaml', '--jobs', '1', ...flags.split(' '), ...more], {
     files: { 'a.yaml': file },

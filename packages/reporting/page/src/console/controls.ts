@@ -36,7 +36,7 @@ function control(fault: FaultName, node: NodeId, isLasting = false): Control {
   return { label: labelOf(name), fault: name, body: key === null ? {} : { [key]: node }, endsFault: isLasting }
 }
 
-/** Returns the fault of a button, or the fault that the button ends. */
+/** Returns the fault that a button starts. For a button that ends a fault, it returns the fault that is ended. */
 export const findStartingFault = (fault: FaultName): FaultName =>
   BUTTONS.find((name) => faultSpec(name).endedBy === fault) ?? fault
 

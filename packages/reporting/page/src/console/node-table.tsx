@@ -65,7 +65,8 @@ function NodeRow({ state, status, node, figures }: NodeRowProps): JSX.Element {
       <td class="controls">
         {controlsOf(node, status, isActive).map(({ label, endsFault, ...command }) => (
           <button
-            // A button that changes its label stays the same element, and so keeps the focus.
+            // The key is the same for starting and ending a fault, so that the button keeps the focus when its label
+            // changes.
             key={findStartingFault(command.fault)}
             type="button"
             class={endsFault ? 'control on' : 'control'}

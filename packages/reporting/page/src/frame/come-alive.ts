@@ -18,7 +18,8 @@ export function comeAlive(createApp: (data: unknown) => App): void {
     if (element === null) throw new Error('the page has no #app')
     const { view, start } = createApp(JSON.parse(document.getElementById('data')?.textContent ?? ''))
     hydrate(view, element)
-    // The file itself keeps the title `fourtwelve`, by which a later command recognizes a page that it may replace.
+    // The title is set here and not in the file, because a command recognizes a page that it may replace by the title
+    // `fourtwelve`.
     const subject = element.querySelector('.bar > span:not(.space, :has(*))')?.textContent ?? ''
     if (subject !== '') document.title = `${subject} - fourtwelve`
     start()

@@ -163,7 +163,7 @@ export function createPlayground(data: PlaygroundData): Playground {
     isShowing: signal(false),
     pointed: signal(null),
     current,
-    // The previous figures stay until another mitigation has its first result.
+    // After the user picks another mitigation, the previous figures stay until its first result arrives.
     figures: computed(() => (latest = figuresAt(sweep.value, answer.value, lag.value) ?? latest)),
     isEstimate: computed(() => !hasResult(sweep.value, answer.value, lag.value)),
     isStale: computed(

@@ -22,13 +22,13 @@ export interface ComparisonData {
   /** The title in the top bar, such as `compare job`. */
   readonly title: string
   readonly seed: number
-  /** Unless the result is a pass, the page leads with it, and calls no row good. */
+  /** The result of the comparison. Unless it is a pass, the page shows it first, and marks no row as good. */
   readonly result: Result
   /** What was compared. */
   readonly workload: string
   /** In a sweep, this sentence names the parts of the lag that the charts do not show. */
   readonly keptLags?: string
-  /** A sweep over a path has sentences about the values that work, and a table of their cost. */
+  /** For a sweep over a path, the sentences about the values that work, and a table of their cost. */
   readonly answers?: { readonly texts: readonly string[]; readonly costs: FigureTable }
   /** The recommendation, or null in a sweep. */
   readonly advice: PageAdvice | null

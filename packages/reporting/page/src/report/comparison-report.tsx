@@ -86,7 +86,10 @@ const Unknown = ({ result }: { readonly result: Result }): JSX.Element => (
   </div>
 )
 
-/** The heading is the first sentence of an only answer, which names the values that work. */
+/**
+ * Shows the answers of a sweep. If there is only one, its first sentence, which names the working values, is the
+ * heading.
+ */
 function Answers({ texts, costs }: NonNullable<ComparisonData['answers']>): JSX.Element {
   const [first = '', ...others] = texts
   const [heading = '', ...reasons] = first.split(/(?<=\.) (?=At |From )/)
@@ -153,7 +156,7 @@ function Sentence({ state }: { readonly state: ComparisonState }): JSX.Element |
 
 const NUMBERS = ['none', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten']
 
-/** A sweep can have several rows for one mitigation, such as one for each number of standbys. */
+/** Returns words such as `both mitigations`. Rows are called setups if a sweep has several for the same mitigation. */
 function countWords(right: number, names: readonly string[]): string {
   const all = names.length
   if (all === 1) return 'the mitigation'

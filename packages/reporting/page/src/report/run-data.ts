@@ -17,7 +17,7 @@ export interface RunData {
   readonly seed: number
   /** `origin` names the release and the seed, and for a live run the date and the machine. */
   readonly origin?: string
-  /** `setup` says whether the times are simulated, and for how long. */
+  /** A text that says whether the times are simulated, and for how long. */
   readonly setup?: string
   /** Whether a repeat or a baseline has caused the verdict, so that the heading must give the `reason`. */
   readonly isDecidedElsewhere?: boolean

@@ -80,8 +80,8 @@ function addVerdictCase(suite: Suite): Suite {
 }
 
 /**
- * Returns the outcome of a check whose failure the result reports as a finding with this code. Without that finding, a
- * missed check is skipped, as when a longer run has met a threshold.
+ * Returns the JUnit outcome of a check. A check that does not hold fails only if the result has a finding with `code`.
+ * Otherwise it is skipped, as when a longer run has met the threshold.
  */
 export const findOutcome = (holds: boolean, code: string, { findings }: Result): Case['outcome'] =>
   holds ? 'passed' : findings.some((finding) => finding.code === code) ? 'failed' : 'skipped'
@@ -189,5 +189,5 @@ const countCases = (cases: readonly Case[], outcome: Case['outcome']): number =>
 const tallies = (cases: readonly Case[]): string =>
   `tests="${cases.length}" failures="${countCases(cases, 'failed')}" errors="${countCases(cases, 'error')}"`
 
-/** The schema allows at most three decimals in the time of a suite. */
+/** Formats a time with three decimals, which is the most that the JUnit schema allows for a suite. */
 const secondsText = (seconds: number): string => seconds.toFixed(3)

@@ -15,7 +15,7 @@ const countResponses = ({ run }: RunReport): number => run.steps.filter(({ verdi
 /** Counts the steps with an `expect`, the thresholds and the must-happen conditions. */
 export const countExpectations = (report: RunReport): number => countResponses(report) + listConditions(report).length
 
-/** Returns whether a step without `expect` was judged, which fails on an error. */
+/** Returns whether the run has judged a step without `expect`. Such a step fails if its response is an error. */
 const hasPlainSteps = ({ scenario, run }: RunReport): boolean =>
   scenario.expect.isOnlyInvariants !== true &&
   run.steps.some(({ verdict, reply }) => verdict === 'done' && reply !== null)

@@ -26,7 +26,7 @@ export interface RepeatsJson {
 interface UnluckyJobJson {
   readonly client: string
   readonly outcome: JobOutcome
-  /** Each request of the job's flow has the node and the status of its last attempt. The status 0 is no response. */
+  /** The requests of the job, each with the node and the status of its last attempt. The status 0 means no response. */
   readonly requests: readonly { readonly node: NodeId; readonly attempts: number; readonly status: number }[]
 }
 

@@ -5,7 +5,9 @@ import { getWrittenName, RETRIES_MAX } from '@fourtwelve/scenario'
 import { findDecisiveCause, type RunReport } from '@fourtwelve/verdict'
 import { sweepCommand, type ReproOptions } from '../repro-command.ts'
 
-/** The list is empty unless the run has failed because the retries of a client ended too soon. */
+/**
+ * Returns a hint with the `sweep` command, or none unless the run has failed because a client's retries ended too soon.
+ */
 export function suggestRetries(report: RunReport, flags: Omit<ReproOptions, 'seed'>): readonly string[] {
   const cause = findDecisiveCause(report)
   const client = report.scenario.clients.find(({ name }) => name === cause?.client)
@@ -14,7 +16,7 @@ export function suggestRetries(report: RunReport, flags: Omit<ReproOptions, 'see
   return [`find enough retries: ${sweepCommand({ ...flags, seed: report.seed }, path, `0..${RETRIES_MAX}`)}`]
 }
 
-/** `sweep` refuses such a mitigation, because the number of retries in the file would have no effect. */
+/** Returns whether a mitigation overrides the file's retries. `sweep` would then refuse to vary their number. */
 function replacesRetries(name: string | undefined): boolean {
   const mitigation = name === undefined || name === 'none' ? null : parseMitigation(name)
   return (

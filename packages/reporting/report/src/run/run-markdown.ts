@@ -43,7 +43,7 @@ function tabulateConditions({ scenario, evaluation }: RunReport): FigureTable {
 interface MarkdownOptions {
   readonly heading: string
   readonly origin: Origin
-  /** This command repeats the run. */
+  /** The command that repeats the run. */
   readonly repro: string
   readonly mitigation: string | undefined
 }

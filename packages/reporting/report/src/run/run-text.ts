@@ -38,7 +38,7 @@ import { formatResult, STATUSES } from '../result-text.ts'
 
 export interface RunTextOptions {
   readonly style: TextStyle
-  /** The heading replaces the name of the scenario above the tables of `isVerbose`. */
+  /** A heading to show instead of the scenario's name, above the tables of the verbose text. */
   readonly heading?: string
   /** The file and its settings, for the hints that continue with another command. */
   readonly source?: Pick<ReproOptions, 'file' | 'set'>

@@ -77,7 +77,7 @@ export function findAnswer(head: SweepHead, curve: SweepCurve): SweepAnswer {
 /** An answer gives the reasons for at most this many groups of values, so that it fits on a screen. */
 const REASONS_MAX = 4
 
-/** Returns sentences, of which the first lacks its subject. */
+/** Describes which values work. The first sentence lacks its subject, so that the caller can name the path. */
 function describeValues(head: SweepHead, points: readonly JudgedPoint[]): readonly string[] {
   const scale = getScale(head)
   const format = (point: JudgedPoint): string => formatPosition(scale, point)
@@ -114,8 +114,8 @@ function describeValues(head: SweepHead, points: readonly JudgedPoint[]): readon
 }
 
 /**
- * Returns why a sweep over a path is UNKNOWN. Some values may fail for any reason, because finding those values is the
- * purpose of the sweep. So it is UNKNOWN only if no value works, and the values cannot be blamed for that.
+ * Returns why a sweep over a path is UNKNOWN. Failing values alone are no reason, because the sweep exists to find
+ * them. The sweep is UNKNOWN only if no value works, and something other than the values is the cause.
  */
 export function explainMissingAnswer(head: SweepHead, curves: readonly SweepCurve[]): readonly string[] {
   const points = curves.flatMap(listJudgedPoints)
@@ -126,7 +126,7 @@ export function explainMissingAnswer(head: SweepHead, curves: readonly SweepCurv
   )
 }
 
-/** Returns the sentence that limits the answers to their lag. The list is empty if no value works. */
+/** Returns a sentence that says at which lag the answers hold, or none if no value works. */
 export function describeAnswerScope(sweep: SweepJson): readonly string[] {
   const runs = sweep.points.flatMap(({ rows }) => rows.flatMap(({ run }) => (run?.verdict === 'pass' ? [run] : [])))
   const lag = runs[0]?.lag

@@ -1,4 +1,4 @@
-/** Says what prevents a run from passing, so that a search can tell two kinds of failure apart. */
+/** Names what prevents a run from passing, so that a search can distinguish different kinds of failure. */
 
 import type { CountedCause, FinishedJob, Threshold } from '@fourtwelve/scenario'
 import { joinWords } from '@fourtwelve/text'
@@ -37,7 +37,7 @@ const hasFinding = ({ result }: RunReport, code: string): boolean => result.find
 const countsHarm = ({ metric: { name } }: Threshold): boolean =>
   name.endsWith('_jobs') || name === 'failed_412' || name === 'unexpected'
 
-/** Failed jobs never finish, so they also make a run miss its limits on time. */
+/** Returns whether a limit on time was missed only because of failed jobs, whose time counts as infinite. */
 const hasEndlessTime = ({ evaluation }: RunReport): boolean =>
   evaluation.thresholds.some(({ holds, value }) => !holds && value === Infinity)
 

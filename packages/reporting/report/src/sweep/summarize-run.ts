@@ -1,4 +1,4 @@
-/** Keeps what a sweep needs of the verdict of `run` at one value. */
+/** Reduces the report of `run` at one value to what a sweep needs to keep. */
 
 import type { Verdict } from '@fourtwelve/checker'
 import { formatDuration, sumBy } from '@fourtwelve/protocol'
@@ -9,7 +9,7 @@ import { findObstacles } from './obstacles.ts'
 
 export interface RunSummary {
   readonly verdict: Verdict
-  /** The list has `harm`, `unknown`, or the texts of the missed thresholds. It is empty for a pass. */
+  /** What prevents a pass: `harm`, `unknown`, or the texts of the missed thresholds. The list is empty for a pass. */
   readonly obstacles: readonly string[]
   /** `why` is a clause such as `a job gets a 412 in its last attempt`, or null for a pass. */
   readonly why: string | null
@@ -39,7 +39,9 @@ export function summarizeRun(report: RunReport): RunSummary {
   }
 }
 
-/** The description of a constant lag or a range already has its highest value. */
+/**
+ * Describes the highest lag that was tried. The text is empty for a constant lag or a range, which shows that itself.
+ */
 const describeHighestLag = ({ lag: { default: lag } }: Scenario): string =>
   lag.kind === 'raft' || ['constant', 'uniform'].includes(lag.distribution.dist)
     ? ''

@@ -9,14 +9,14 @@ export type Place = Omit<SweepPoint, 'rows'>
 
 export type SweptAxes = Pick<SweepHead, 'axis' | 'axes'>
 
-/** Every point has these keys, whichever axes are swept. */
+/** The JSON keys of the three standard axes. Every point has all of them, whichever axes are swept. */
 export const AXIS_KEYS: Readonly<Record<FlagName, 'lag_ms' | 'standbys' | 'jobs_per_second'>> = {
   lag: 'lag_ms',
   standbys: 'standbys',
   rate: 'jobs_per_second',
 }
 
-/** Without `axes`, the lag, the standbys and the total rate tell a sweep's points apart. */
+/** Lists the scales of a sweep. A sweep without `axes` has the standbys, the total rate and the lag. */
 const listScales = ({ axes }: SweptAxes): readonly Scale[] =>
   axes ?? [FLAG_SCALES.standbys, FLAG_SCALES.rate, FLAG_SCALES.lag]
 

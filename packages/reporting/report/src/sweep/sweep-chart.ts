@@ -63,8 +63,8 @@ interface AxisRange {
 }
 
 /**
- * Draws a line for each curve. A cell shows the nearest measured point, but does not hide a harmed point behind a
- * clean one. It is empty if it has no point, and lies between two with different outcomes.
+ * Draws a line for each curve. A cell shows the nearest measured point, but prefers a point with harm to one without. A
+ * cell is empty if it has no point, and lies between two points with different outcomes.
  */
 export function chart(sweep: SweepJson, curves: readonly NamedCurve[], style: TextStyle): readonly string[] {
   const scale = getScale(sweep)

@@ -12,7 +12,7 @@ import type { SweepCurve, SweepJson } from './sweep-result.ts'
 import { COST_TITLES, formatP95, listCosts, nameVerdict, tabulateCosts } from './sweep-tables.ts'
 import { breakPointTexts, listConclusions, listSweepGaps, nameCurves } from './sweep-text.ts'
 
-/** `version` is that of fourtwelve, for a saved sweep that does not name its release. */
+/** Formats a sweep as Markdown. `version` is the version of fourtwelve to show if a saved sweep names no release. */
 export function sweepMarkdown(sweep: SweepJson, result: Result, version: string): string {
   const hasAnswers = sweep.axes !== undefined
   const nameOf = nameCurves(sweep)

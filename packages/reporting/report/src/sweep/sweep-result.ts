@@ -65,7 +65,7 @@ export interface Shard {
   readonly of: number
 }
 
-/** A duration is given in milliseconds, and a rate in jobs a second. */
+/** A value on an axis. A duration is given in milliseconds, and a rate in jobs a second. */
 export type SweptValue = number | string
 
 export interface SweepPoint {
@@ -91,7 +91,7 @@ export type SweepRow = FigureRow &
     readonly unmet_conditions?: readonly Unmet[]
     /** These sentences say why the row's figures do not hold. The field is absent if they do. */
     readonly why_invalid?: readonly string[]
-    /** In a sweep with `axes`, the figures are those of `run`, and this field has its verdict. */
+    /** The verdict of `run`. Only a sweep with `axes` has it, and the row's figures then come from that run. */
     readonly run?: RunSummary
   }
 
@@ -112,9 +112,11 @@ export interface SweepCurve {
 
 export interface SweepAnswer {
   readonly mitigation: string
-  /** `values` has the values of the other axes. */
+  /** The values of the other axes, at which this answer holds. */
   readonly values: Readonly<Record<string, SweptValue>>
-  /** Each span of neighboring values works at both ends, and at all values that were tried between them. */
+  /**
+   * The spans of values that work. Both ends of a span were tried, and so work, as do all tried values between them.
+   */
   readonly works: readonly { readonly from: SweptValue; readonly to: SweptValue }[]
   readonly tried: number
   readonly text: string

@@ -9,7 +9,7 @@ import { decideOnNode, type EmulatedNode } from './standby-rules.ts'
 import type { Arrival } from './exchanges.ts'
 import type { Stage } from './stage.ts'
 
-/** Returns whether the standbys reject or forward a new token. Before Vault 1.10, they take it for an invalid one. */
+/** Returns whether standbys reject or forward a new token. Before Vault 1.10, they treat such a token as invalid. */
 export function noticesNewTokens({ dialect, switches, disable_performance_standby }: ServerConfig): boolean {
   if (disable_performance_standby) return false
   if (dialect === 'openbao') return true
@@ -26,9 +26,10 @@ export function decideWithoutToken(
   request: HttpRequest,
   { path, hasIndex }: Arrival,
 ): HttpResponse | ForwardCause | null {
-  // OpenBao checks the index before the token.
+  // With an index, the real standby decides, because OpenBao checks the index before the token.
   if (config.dialect === 'openbao' && hasIndex) return null
-  // Every index that the client has is newer than its token, so the standby lacks that index, too.
+  // The emulated standby has applied nothing. It lacks the token, and every index of the client is newer than that
+  // token.
   const standby: EmulatedNode = {
     config,
     cluster: '' as ClusterId,

@@ -61,7 +61,7 @@ const createTrial =
 
 export const isForwarded = ({ served }: Exchange): boolean => served.forwarded !== null && served.forwarded !== 'always'
 
-/** Sends a request to the held standby. */
+/** Returns the instruction for the gateway to send a request to the held standby. */
 const sendTo = ({ stage }: TrialContext, node: NodeId): Parameters<Send>[0] => ({
   node,
   lacksProvidedToken: noticesNewTokens(stage.config),

@@ -81,7 +81,7 @@ export interface TrialRun {
 interface Destination {
   /** The node that gets the request. The default is the active node. */
   readonly node?: NodeId
-  /** Whether that node, a standby, treats a token that `grade` has provided as new. */
+  /** Whether the standby in `node` treats a token that `grade` has provided as new. */
   readonly lacksProvidedToken?: boolean
   /**
    * The fault that the gateway injects. With `lose`, the node executes the request, but the client's connection breaks.

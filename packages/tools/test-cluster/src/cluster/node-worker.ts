@@ -153,7 +153,7 @@ function withRequestIds(
   return (request, done, subscriber) => {
     const id = next++
     if (!isRecording || request.path === UNRECORDED_PATH) return host.serve(request, done, id, subscriber)
-    // The checker holds the node to every header in the record.
+    // The record omits the headers that this version ignores, because the checker would expect the node to obey them.
     const read = dropUnknownHeaders(config, request)
     host.record?.(callRecord(host.clock(), { id, operation: id, attempt: 1, session: 'http', node, request: read }))
     host.serve(

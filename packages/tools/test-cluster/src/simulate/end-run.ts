@@ -7,11 +7,12 @@ import { abandonProgram } from './process/scope.ts'
 
 /**
  * An unfinished program may retry forever, so it is unwound for at most this many steps and this much CPU time. A step
- * breaks all its connections, or fires all its timers. Real time is no limit, because it depends on the machine's load.
+ * breaks all its connections, or fires all its timers. The limit is not in real time, which depends on the machine's
+ * load.
  */
 const UNWIND_STEPS_MAX = 5_000
 const UNWIND_CPU_MS_MAX = 600
-/** These steps are taken on any machine, and suffice for a program that retries until a deadline. */
+/** This many steps are taken regardless of CPU time. They suffice for a program that retries until a deadline. */
 const UNWIND_STEPS_MIN = 200
 /** After this many steps, each step doubles the time that the program's clocks skip, so that any deadline passes. */
 const PATIENT_STEPS = 100

@@ -37,7 +37,7 @@ import { readOptions, type Settings } from './options/read-options.ts'
 import { runInTurn } from './take-turns.ts'
 import { noteUnfinishedRun } from './unfinished-runs.ts'
 
-/** `call` has the stack of the call of `simulate`. */
+/** Runs a program once the earlier ones have ended. The stack of `call` shows where `simulate` was called. */
 export async function queueProgram<Result>(
   options: SimulateOptions,
   program: Program<Result>,

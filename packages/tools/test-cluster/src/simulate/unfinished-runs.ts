@@ -10,14 +10,19 @@ interface UnfinishedRun {
 const REMEMBERED_RUNS_MAX = 3
 let runs: readonly UnfinishedRun[] = []
 
-/** The first frame in the stack of `call` must be the caller of `simulate`. */
+/**
+ * Remembers a run whose program did not end. The first frame in the stack of `call` must be the caller of `simulate`.
+ */
 export function noteUnfinishedRun(call: Error, problem: string | null): void {
   const caller = /^\s*at (.+)$/m.exec(call.stack ?? '')?.[1] ?? 'an unknown place'
   const others = runs.filter((run) => run.caller !== caller || run.problem !== problem)
   runs = [...others, { caller, problem }].slice(-REMEMBERED_RUNS_MAX)
 }
 
-/** Leaves out a run with the same problem, because a property repeats its failure while it shrinks the conditions. */
+/**
+ * Describes the earlier runs whose programs did not end. Runs with the same `problem` are left out, because a property
+ * repeats its failure while it shrinks the conditions.
+ */
 export const describeUnfinishedRuns = (problem: string): readonly string[] => [
   ...new Set(
     runs

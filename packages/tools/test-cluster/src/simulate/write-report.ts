@@ -41,7 +41,8 @@ export function writeReport(file: string, history: readonly HistoryRecord[], mes
     if (holdsOtherContent(file, 'page'))
       return `\nThe report was not written, because ${resolve(file)} is no page of fourtwelve: choose another file.\n`
     mkdirSync(dirname(file), { recursive: true })
-    // Renaming keeps the earlier report if the disk is full, but would remove a device or a pipe.
+    // A device or a pipe is written directly, because replacing would remove it. A file is replaced, so that an earlier
+    // report survives a full disk.
     if (statSync(file, { throwIfNoEntry: false })?.isFile() === false) writeFileSync(file, page)
     else replaceFile(file, page)
     return `\nReport: ${resolve(file)}\n`
