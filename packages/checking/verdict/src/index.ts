@@ -22,7 +22,7 @@ export type { LiveReport, MeasuredRun, Pings, ReportedCondition, RunReport } fro
 export { listSkippedChecks } from './skipped-checks.ts'
 export { joinUnmet, nameUnmet, warnOfUnmet } from './unmet-text.ts'
 export { describeTolerance, skipComparison } from './baseline/change-findings.ts'
-export { compareMeasured } from './baseline/compare-measured.ts'
+export { compareMeasured, listUnsupportedPercents } from './baseline/compare-measured.ts'
 export { compareWithBaseline } from './baseline/compare-sides.ts'
 export {
   describeMachine,

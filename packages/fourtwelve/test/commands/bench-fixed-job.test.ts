@@ -47,7 +47,7 @@ test('without lag, a simulated read gets a 412 only if the client is nearer than
 
 test.each([
   ['--only first-read --mitigation go,sticky', '--mitigation sticky does not apply: '],
-  ['--only capacity --mitigation go', '--mitigation is only for a file and first-read'],
+  ['--only capacity --mitigation go', '--mitigation is only for a file, a command and first-read'],
 ])('bench %s is refused before anything is measured', async (flags, message) => {
   const { code, err } = await command(['bench', ...flags.split(' ')])
   expect([code, err, err.includes('stage')]).toEqual([4, expect.stringContaining(message), false])

@@ -13,11 +13,15 @@ import { listChangeFindings, listEditFindings, skipComparison } from './change-f
  * because two runs on one server differ by that much. Without enough jobs, only a rise above OUTLIER_MS counts.
  */
 const PERCENTILES = [
-  { figure: 'job_time_p50_ms', jobs: 10, slackMs: 2 },
-  { figure: 'job_time_p95_ms', jobs: 100, slackMs: 10 },
-  { figure: 'job_time_p99_ms', jobs: 500, slackMs: 20 },
+  { figure: 'job_time_p50_ms', percent: 50, jobs: 10, slackMs: 2 },
+  { figure: 'job_time_p95_ms', percent: 95, jobs: 100, slackMs: 10 },
+  { figure: 'job_time_p99_ms', percent: 99, jobs: 500, slackMs: 20 },
 ] as const
 const OUTLIER_MS = 100
+
+/** Lists the percentiles above the median that so few jobs cannot support. */
+export const listUnsupportedPercents = (jobs: number): readonly number[] =>
+  PERCENTILES.flatMap((one) => (one.percent > 50 && jobs < one.jobs ? one.percent : []))
 
 interface MeasuredOptions {
   readonly tolerances: Tolerances
@@ -25,6 +29,8 @@ interface MeasuredOptions {
   readonly edits: readonly string[]
   /** `advice` says how to decide a figure that is undecided. */
   readonly advice: string
+  /** An outlier is ignored too, unless its percentile has enough jobs. One slow start of a process says nothing. */
+  readonly ignoresOutliers?: true
 }
 
 const readRise = ({ before, after }: FigureChange): number =>
@@ -34,12 +40,14 @@ function compareClient(
   client: string,
   before: SavedSample,
   after: Sample,
-  tolerances: Tolerances,
+  { tolerances, ignoresOutliers }: MeasuredOptions,
 ): readonly FigureChange[] {
   return compareSamples(before, after, tolerances, client).flatMap((change): readonly FigureChange[] => {
     const percentile = PERCENTILES.find(({ figure }) => figure === change.figure)
     if (percentile === undefined) return [change]
-    if (Math.min(before.jobs, after.jobs) < percentile.jobs)
+    const isUnsupported = Math.min(before.jobs, after.jobs) < percentile.jobs
+    if (isUnsupported && ignoresOutliers && percentile.percent > 50) return []
+    if (isUnsupported)
       return change.outcome === 'worse' || (change.outcome === 'undecided' && readRise(change) > OUTLIER_MS)
         ? [change]
         : []
@@ -56,8 +64,9 @@ function compareClient(
 export function compareMeasured(
   before: Pick<Side<SavedSample>, 'origin' | 'samples'>,
   after: Pick<Side, 'origin' | 'samples'>,
-  { tolerances, edits, advice }: MeasuredOptions,
+  options: MeasuredOptions,
 ): Compared {
+  const { tolerances, edits, advice } = options
   const [savedOn, measuredOn] = [describeMachine(before.origin), describeMachine(after.origin)]
   if (savedOn !== measuredOn)
     return skipComparison(
@@ -76,7 +85,7 @@ export function compareMeasured(
       doubts.push(`Only ${to === undefined ? 'the baseline' : 'this run'} has the client ${client}.`)
       continue
     }
-    const own = from.jobs > 0 && to.jobs > 0 ? compareClient(client, from, to, tolerances) : []
+    const own = from.jobs > 0 && to.jobs > 0 ? compareClient(client, from, to, options) : []
     changes.push(...own)
     const lacking = PERCENTILES.filter(({ figure }) => !own.some((change) => change.figure === figure))
     const needs = joinWords(lacking.map(({ figure, jobs }) => `${jobs} for the ${FIGURES[figure].flag}`))

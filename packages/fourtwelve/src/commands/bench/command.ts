@@ -17,6 +17,7 @@ import { benchFixedJob } from './fixed-job.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { DEFAULT_ROWS } from './plan-rows.ts'
 import { formatBenchCsv, printOutcome, shareOutcome, type BenchCall } from './print-outcome.ts'
+import { listProgramOptions, readSubject } from './program/program-options.ts'
 
 const PROGRESS_MS = 250
 
@@ -24,6 +25,7 @@ const HELP = `
 Examples:
   $ fourtwelve bench --only first-read --lags 100ms
   $ fourtwelve bench mine.yaml
+  $ fourtwelve bench --config vault.yaml --lags 800ms -- python client.py
   $ fourtwelve bench mine.yaml --lags 50ms,3s --mitigation go,batch --csv
   $ fourtwelve bench mine.yaml --mitigation fast-retry --by-client --check
   $ fourtwelve bench mine.yaml --baseline ../main --report bench.html
@@ -31,36 +33,41 @@ Examples:
 
 With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation. It exits with 2 if the figures are not valid. --check exits with 3 if a row misses a threshold, or has failed jobs that the file does not allow for, and --baseline if a figure is worse.
 
+With a command after --, a job is one run of that command, and fails unless it exits with 0. The command gets the environment of \`fourtwelve exec\`, and no input. The rows are the mitigations that need no change to it, at the lag of --config or at 100ms, after a row without lag. Each row has at least 10 runs, unless you set --jobs. Every run starts with the data that --setup has left. It exits with 2 if the command fails without lag, sends no request, or only reads. What the command writes to ~/.vault-token and to Terraform's state is undone: see docs/guides/your-files.md.
+
 It starts its own clusters on this machine, and contacts no other. If \`vault\` or \`bao\` is in PATH, the table one-request also measures a temporary cluster of each. CPU times need Linux. The table capacity comes from a model, and takes only seconds.
 `
 
 const FILE = 'a file'
+const PROGRAM = 'a command'
 /** Lists the tables that use each flag. The flags that are missing here apply to all. */
-const USED_BY: Readonly<Record<string, readonly ((typeof TABLE_NAMES)[number] | typeof FILE)[]>> = {
+const USED_BY: Readonly<Record<string, readonly ((typeof TABLE_NAMES)[number] | typeof FILE | typeof PROGRAM)[]>> = {
   only: TABLE_NAMES,
-  mitigation: [FILE, 'first-read'],
-  set: [FILE],
+  mitigation: [FILE, PROGRAM, 'first-read'],
+  set: [FILE, PROGRAM],
   seed: [FILE],
   'by-client': [FILE],
   baseline: [FILE],
   tolerance: [FILE],
-  lags: [FILE, 'first-read', 'capacity'],
-  standbys: [FILE, 'first-read', 'capacity'],
+  lags: [FILE, PROGRAM, 'first-read', 'capacity'],
+  standbys: [FILE, PROGRAM, 'first-read', 'capacity'],
   rate: [FILE, 'first-read'],
-  jobs: ['first-read'],
+  jobs: [PROGRAM, 'first-read'],
   'token-standbys': ['token-types'],
   rounds: ['one-request', 'token-types'],
   reads: ['capacity'],
   cores: ['capacity'],
+  ...Object.fromEntries(listProgramOptions().map((option) => [option.name(), [PROGRAM] as const])),
 }
 
 export function addBenchCommand(program: Command, { io, finish }: CommandContext): void {
   const command = program
     .command('bench')
     .description(
-      'Measures what retries, forwarding and batch tokens cost on live clusters of fourtwelve, and writes a chart. With a file, it times the jobs of that file. Without one, it times a job that creates a token and reads with it, and computes how many jobs a second each mitigation allows; all tables take about three minutes.',
+      'Measures what retries, forwarding and batch tokens cost on live clusters of fourtwelve, and writes a chart. With a file, it times the jobs of that file, and with a command after --, your own program. Without either, it times a job that creates a token and reads with it, and computes how many jobs a second each mitigation allows; all tables take about three minutes.',
     )
-    .argument('[file]', 'a scenario file with `clients`')
+    .usage('[options] [file | -- command...]')
+    .argument('[file...]', 'a scenario file with `clients`, or -- and a command')
     .option(
       '--mitigation <list>',
       `the rows, separated by commas; none is the job as it is (default: eight in first-read; with a file, ${DEFAULT_ROWS.join(', ')}; with --check, only none)`,
@@ -69,7 +76,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--by-client', 'with a file: give each client its own rows')
-    .option('--check', "judge every row by the file's thresholds and its failed jobs")
+    .option('--check', 'judge every row by its failed jobs and the thresholds')
     .addOption(
       new Option(
         '--only <list>',
@@ -85,12 +92,15 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .option('--markdown', 'print Markdown, for a pull request or a CI summary')
     .option('--strict', STRICT_HELP)
     .option('-v, --verbose', 'print all tables in full; with a file, add the log entries of a job')
-    .addHelpText('after', HELP)
-    .action(async (file: string | undefined, flags: BenchFlags) => {
-      const [unused] = listUnusedFlags(command, file === undefined ? chooseTables(flags.only) : new Set([FILE]))
-      if (unused !== undefined) throw new UserError(unused)
-      finish(await bench(file, flags, io))
-    })
+  for (const option of listProgramOptions()) command.addOption(option)
+  command.addHelpText('after', HELP).action(async () => {
+    const call = { ...readSubject(command), flags: command.opts<BenchFlags>() }
+    const own = call.words === undefined ? FILE : PROGRAM
+    const chosen = (call.file ?? call.words) === undefined ? chooseTables(call.flags.only) : new Set([own])
+    const [unused] = listUnusedFlags(command, chosen)
+    if (unused !== undefined) throw new UserError(unused)
+    finish(await bench(call, io))
+  })
 }
 
 function readMitigations(list: string, earlier: readonly Mitigation[] = []): readonly Mitigation[] {
@@ -103,13 +113,14 @@ const listUnusedFlags = (command: Command, chosen: ReadonlySet<string>): readonl
   command.options.flatMap((option) => {
     const users = USED_BY[option.name()]
     if (users === undefined || command.getOptionValueSource(option.attributeName()) !== 'cli') return []
-    const purpose = chosen.has(FILE) ? 'bench without a file' : joinWords(users)
+    const purpose =
+      chosen.has(FILE) && users.some((user) => user !== PROGRAM) ? 'bench without a file' : joinWords(users)
     const advice = option.name() === 'only' ? ' To choose rows, use --mitigation.' : ''
     return users.some((user) => chosen.has(user)) ? [] : `${option.long} is only for ${purpose}: remove it.${advice}`
   })
 
-async function bench(file: string | undefined, flags: BenchFlags, io: Io): Promise<ExitCode> {
-  const call = { file, flags }
+async function bench(call: BenchCall, io: Io): Promise<ExitCode> {
+  const { flags } = call
   const outcome = await measureWithProgress(call, io)
   printOutcome(outcome, call, io, { isComplete: true })
   writeReport(flags.report, io, () => ({ view: 'bench', chart: outcome.chart, ...shareOutcome(outcome, flags) }))
@@ -117,9 +128,16 @@ async function bench(file: string | undefined, flags: BenchFlags, io: Io): Promi
   return exitCodeOf(outcome.result.verdict)
 }
 
+/** The live runtime is imported on demand, because the help and some tables do not need it. */
+async function measure({ file, words, flags }: BenchCall, deps: BenchDeps, io: Io): Promise<Outcome> {
+  if (words !== undefined) return (await import('./time-program.ts')).benchProgram(words, flags, deps, io)
+  if (file !== undefined) return (await import('./own-jobs.ts')).benchOwnJobs(file, flags, deps, io)
+  return benchFixedJob(flags, deps, io)
+}
+
 /** Prints the finished rows if a signal or an error ends the measurement. */
 async function measureWithProgress(call: BenchCall, io: Io): Promise<Outcome> {
-  const { file, flags } = call
+  const { flags } = call
   const line = startProgressLine(io)
   const began = io.now()
   let stage = ''
@@ -145,10 +163,7 @@ async function measureWithProgress(call: BenchCall, io: Io): Promise<Outcome> {
   // The rows are printed before a cluster is stopped, because a second signal ends the process at once.
   io.watchSignals?.().addEventListener('abort', end)
   try {
-    // The live runtime is imported on demand, because the help and some tables do not need it.
-    const outcome = await (file === undefined
-      ? benchFixedJob(flags, deps, io)
-      : (await import('./own-jobs.ts')).benchOwnJobs(file, flags, deps, io))
+    const outcome = await measure(call, deps, io)
     hasEnded = true
     return outcome
   } finally {

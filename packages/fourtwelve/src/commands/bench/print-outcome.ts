@@ -11,6 +11,8 @@ import type { BenchFlags, Outcome } from './outcome.ts'
 
 export interface BenchCall {
   readonly file: string | undefined
+  /** These are the words after `--`. */
+  readonly words?: readonly [string, ...string[]] | undefined
   readonly flags: BenchFlags
 }
 
@@ -20,8 +22,11 @@ const INCOMPLETE: Finding = {
   text: 'The table is incomplete, because bench ended early.',
 }
 
-export const formatBenchCsv = (rows: Outcome['rows'], { file, flags }: BenchCall): string =>
-  formatRowsAsCsv(rows, file === undefined ? outlineFixedRows(chooseTables(flags.only)) : outlineFileRows(flags))
+export const formatBenchCsv = (rows: Outcome['rows'], { file, words, flags }: BenchCall): string =>
+  formatRowsAsCsv(
+    rows,
+    (file ?? words) === undefined ? outlineFixedRows(chooseTables(flags.only)) : outlineFileRows(flags),
+  )
 
 /** A pass keeps the verdict of the screen, which for a plain benchmark is the answer that it has measured. */
 function addResult({ screen, result }: Pick<Outcome, 'screen' | 'result'>, style: TextStyle): Screen {
@@ -41,7 +46,12 @@ export function printOutcome(
   const { file, flags } = call
   const { rows, whyInvalid, notApplicable, command } = measured
   const result = isComplete ? measured.result : decideResult([...measured.result.findings, INCOMPLETE])
-  const outcome = { ...measured, result }
+  const output = measured.output === undefined ? [] : [measured.output]
+  const outcome = {
+    ...measured,
+    result,
+    screen: { ...measured.screen, results: [...measured.screen.results, ...output] },
+  }
   if ((flags.json ?? flags.csv ?? flags.markdown) !== true)
     return io.stdout.write(formatOutcome(outcome, textStyle(io.stdout, io.env)))
   const json = {
@@ -67,7 +77,7 @@ export function printOutcome(
   const { verdict, ...shown } = addResult(outcome, style)
   const hasVerdict = flags.check === true || flags.baseline !== undefined || result.verdict !== 'pass'
   io.stderr.write(
-    formatScreen({ ...shown, subject: [], results: [], hints: [], verdict: hasVerdict ? verdict : [] }, style),
+    formatScreen({ ...shown, subject: [], results: output, hints: [], verdict: hasVerdict ? verdict : [] }, style),
   )
 }
 
@@ -80,5 +90,6 @@ export const shareOutcome = ({ shared, result, origin, command }: Outcome, { ver
     tables: shared.tables,
     passed: joinLines(shared.verdict),
     subject: joinLines(shared.subject),
-    command: `npx ${command}${verbose ? ' --verbose' : ''}`,
+    // The command of a program has the flag already, because no flag can follow the program.
+    command: `npx ${command}${verbose && !command.includes(' --verbose ') ? ' --verbose' : ''}`,
   })

@@ -65,8 +65,11 @@ export function summarizeRows(measured: Measured, flags: BenchFlags, io: Io): Ou
     ({ sample, samples }) => sample.valid && isCompared(comparisons.get(samples)?.comparison),
   )
   const runs = listRuns(rows).length
+  const harmless = jobs.isProgram
+    ? 'No job of a marked row failed or went on after a stale read.'
+    : `${countOutOf(runs, runs, 'run')} did no harm that the file does not allow.`
   const passed = [
-    ...(flags.check ? [`${countOutOf(runs, runs, 'run')} did no harm that the file does not allow.`] : []),
+    ...(flags.check ? [harmless] : []),
     ...describeBaselinePass(compared.map(({ comparison }) => comparison)),
   ].join(' ')
   const summarize = (style: TextStyle): Screen => {

@@ -1,4 +1,4 @@
-/** Shows what `bench FILE` has measured, in the table and the chart of the fixed job. */
+/** Shows what `bench` has measured for a file or a program, in the table and the chart of the fixed job. */
 
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { escapeXml, formatJobRate, formatLatency, STATUSES, type FigureTable } from '@fourtwelve/report'
@@ -17,7 +17,7 @@ import {
 import { type Result } from '@fourtwelve/checker'
 import { joinParts } from './chart.ts'
 import { formatShare } from './figures.ts'
-import { drawJobs, FILE_PANELS } from './jobs-chart.ts'
+import { drawJobs, FILE_PANELS, PROGRAM_PANELS } from './jobs-chart.ts'
 import type { JobsRow } from './result.ts'
 import { MEASURED_COLUMNS, tabulateJobs, type Columns } from './retry-or-forward.ts'
 import type { ChartPart } from './svg.ts'
@@ -31,6 +31,8 @@ export interface FileRow extends JobsRow {
   readonly stale: number
   readonly p95Ms: number | null
   readonly isP95Disturbed: boolean
+  /** The row has too few jobs for these percentiles, so they are not shown. */
+  readonly omittedPercents?: readonly number[]
   readonly lag: string
   /** `lagLabel` describes the lag for people. Unlike `lag`, it gives the lowest and highest value of a trace. */
   readonly lagLabel: string
@@ -51,6 +53,8 @@ export interface FileRow extends JobsRow {
 
 export interface FileJobs {
   readonly name: string
+  /** Each job is a run of the user's command, which is the `name`. */
+  readonly isProgram?: true
   /** A node that is behind returns this status, which depends on the dialect. */
   readonly behindStatus: number
   readonly rows: readonly FileRow[]
@@ -91,15 +95,27 @@ function describeSetup(rows: Group): string {
 const formatTime = (ms: number | null): string =>
   ms === null ? 'never' : ms < 999.5 ? `${formatJobTime(ms)}ms` : formatLatency(ms * MICROS_PER_MS)
 
-const chooseColumns = ({ behindStatus }: FileJobs, isVerbose: boolean): Columns<FileRow> => ({
+function chooseTails({ rows }: FileJobs): Columns<FileRow> {
+  const add = (percent: number, format: (row: FileRow) => string): Columns<FileRow> => {
+    const isOmitted = ({ omittedPercents = [] }: FileRow): boolean => omittedPercents.includes(percent)
+    return rows.every(isOmitted) ? {} : { [`p${percent}`]: (row) => (isOmitted(row) ? '' : format(row)) }
+  }
+  return {
+    ...add(95, ({ p95Ms, isP95Disturbed }) => (isP95Disturbed ? 'invalid' : formatTime(p95Ms))),
+    ...add(99, (row) => formatP99(row, formatTime)),
+  }
+}
+
+const chooseColumns = (jobs: FileJobs, isVerbose: boolean): Columns<FileRow> => ({
   p50: ({ p50Ms }) => formatTime(p50Ms),
-  p95: ({ p95Ms, isP95Disturbed }) => (isP95Disturbed ? 'invalid' : formatTime(p95Ms)),
-  p99: (row) => formatP99(row, formatTime),
+  ...chooseTails(jobs),
   fail: MEASURED_COLUMNS.failed,
   stale: ({ stale }) => formatShare(stale),
-  [`${behindStatus}s`]: MEASURED_COLUMNS['412s/job'],
+  [`${jobs.behindStatus}s`]: MEASURED_COLUMNS['412s/job'],
   fwd: MEASURED_COLUMNS.forwarded,
-  'active/s': ({ activeRate }) => (activeRate === null ? '' : formatJobRate(activeRate).replace('/s', '')),
+  ...(jobs.isProgram
+    ? { active: ({ activeRequests = 0 }) => activeRequests.toFixed(2) }
+    : { 'active/s': ({ activeRate }) => (activeRate === null ? '' : formatJobRate(activeRate).replace('/s', '')) }),
   ...(isVerbose && { WAL: ({ walEntries }) => walEntries.toFixed(2) }),
 })
 
@@ -127,7 +143,7 @@ export function listFileTables(result: FileJobs, isVerbose: boolean): readonly F
 }
 
 export function summarizeFileJobs(result: FileJobs, style: TextStyle, isVerbose: boolean = false): Screen {
-  const { name, behindStatus, rows } = result
+  const { name, isProgram, behindStatus, rows } = result
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
   const tabulate = (own: Group): Section => {
     const { heading, notes } = describeGroup(own)
@@ -138,11 +154,13 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle, isVerbose:
   const whyInvalid = explainInvalidFile(result)
   return {
     subject: [
-      `${name}, on live clusters of fourtwelve; these are not Vault's figures.`,
-      ...(rows.some((row) => row.name === 'none')
+      `${isProgram ? truncate(name, NAME_LENGTH_MAX) : name}, on live clusters of fourtwelve; these are not Vault's figures.`,
+      ...(!isProgram && rows.some((row) => row.name === 'none')
         ? ['The row none is the file as it is, with any retries that its clients have.']
         : []),
-      `${behindStatus}s: per job. fwd: forwarded jobs. active/s: requests on the active node.`,
+      isProgram
+        ? `Per run: ${behindStatus}s, and requests on the active node. fwd: runs with a forward.`
+        : `${behindStatus}s: per job. fwd: forwarded jobs. active/s: requests on the active node.`,
       ...(isVerbose ? ['WAL: log entries per job.'] : []),
       ...(rows.some((row) => row.client !== null && row.check !== undefined)
         ? ['A mark is the result of the whole run, with all its clients.']
@@ -153,7 +171,9 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle, isVerbose:
     verdict:
       whyInvalid === undefined
         ? wrap(
-            `${warnings.length === 0 ? 'This machine kept up with the jobs' : 'The medians are valid'}. No threshold was checked.`,
+            isProgram
+              ? 'The runs were only measured. For a verdict, add --check or --baseline.'
+              : `${warnings.length === 0 ? 'This machine kept up with the jobs' : 'The medians are valid'}. No threshold was checked.`,
           )
         : formatVerdict('unknown', whyInvalid, style),
   }
@@ -168,7 +188,7 @@ export function drawFileJobs(result: FileJobs): string {
       setup: describeSetup(rows),
       note: 'A percentile has no bar if it falls on a failed job.',
       whyInvalid: whyInvalid && escapeXml(whyInvalid),
-      panels: FILE_PANELS,
+      panels: result.isProgram ? PROGRAM_PANELS : FILE_PANELS,
       rows: rows.map((row) => ({ ...row, lag: escapeXml(row.lagLabel) })),
     })
   }

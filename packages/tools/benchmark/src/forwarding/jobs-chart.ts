@@ -53,6 +53,18 @@ export const FILE_PANELS: readonly Panel[] = [
   },
 ]
 
+/** A program rarely has enough runs for a p99. */
+export const PROGRAM_PANELS: readonly Panel[] = [
+  ...FILE_PANELS.slice(0, 1),
+  {
+    title: 'Requests on the active node',
+    x: 570,
+    width: 170,
+    valueOf: ({ activeRequests = 0 }) => activeRequests,
+    labelOf: ({ activeRequests = 0 }) => `${activeRequests.toFixed(2)} a job`,
+  },
+]
+
 export const drawFirstRead = ({ rate, jobs, standbys, rows }: FirstRead): ChartPart =>
   drawJobs({
     title: 'The first read with a new token',

@@ -20,6 +20,9 @@ const describeJobs = (row: Partial<LiveFigures>, valid: boolean): JsonRow => ({
   p99_valid: valid && !row.isP99Disturbed,
 })
 
+const isOmitted = ({ omittedPercents = [] }: Partial<FileRow>, percent: number): boolean =>
+  omittedPercents.includes(percent)
+
 /** New fields go to the end, because spreadsheets read the columns of the CSV by their places. */
 const describeFileRow = (row: Partial<FileRow>): JsonRow => ({
   table: 'jobs',
@@ -30,7 +33,12 @@ const describeFileRow = (row: Partial<FileRow>): JsonRow => ({
   jobs: row.jobs,
   jobs_per_second: row.rate,
   ...describeJobs(row, row.whyInvalid === undefined),
-  job_time_ms: { p50: row.p50Ms, ...(row.p95Ms !== undefined && { p95: row.p95Ms }), p99: row.p99Ms },
+  job_time_ms: {
+    p50: row.p50Ms,
+    ...(row.p95Ms !== undefined && !isOmitted(row, 95) && { p95: row.p95Ms }),
+    p99: isOmitted(row, 99) ? undefined : row.p99Ms,
+  },
+  ...(isOmitted(row, 99) && { p99_valid: false }),
   stale_share: row.stale,
   duration_ms: row.durationMs,
   active_requests_per_second: row.activeRate,
@@ -41,7 +49,8 @@ const describeFileRow = (row: Partial<FileRow>): JsonRow => ({
     verdict_reason: explainVerdict(row.check),
   }),
   wal_entries_per_job: row.walEntries,
-  p95_valid: row.whyInvalid === undefined && !row.isP95Disturbed,
+  p95_valid: row.whyInvalid === undefined && !row.isP95Disturbed && !isOmitted(row, 95),
+  ...(row.activeRequests !== undefined && { active_requests_per_job: row.activeRequests }),
 })
 
 export const listFileRows = ({ rows }: FileJobs): readonly JsonRow[] => rows.map(describeFileRow)

@@ -37,6 +37,8 @@ export interface JobsRow extends LiveFigures {
   readonly name: string
   /** `stale` is the share of the jobs that read a stale value. The fixed job has none, because it writes no secret. */
   readonly stale?: number
+  /** A job has sent this many requests to the active node on average. Only a program has this figure. */
+  readonly activeRequests?: number
 }
 
 export interface FirstReadRow extends LiveFigures {

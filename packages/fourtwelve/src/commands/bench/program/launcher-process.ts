@@ -1,0 +1,50 @@
+/**
+ * Is the entry point of the process that starts and times the user's command. The process is small, because the start
+ * of a child takes longer the more memory its parent has.
+ */
+
+import { startClient, type Words } from '@fourtwelve/grader/client-process'
+import { UserError } from '@fourtwelve/text'
+
+export interface Launch {
+  readonly words: Words
+  readonly env: NodeJS.ProcessEnv
+  readonly timeoutMs: number
+}
+
+export interface Ending {
+  readonly ms: number
+  /** The exit code is null if the command was stopped. */
+  readonly code: number | null
+  /** This is the end of what the command has printed. */
+  readonly output: string
+}
+
+export type LaunchResult = Ending | { readonly error: string }
+
+let stopCommand = (): void => undefined
+
+async function launch({ words, env, timeoutMs }: Launch): Promise<LaunchResult> {
+  const stopped = new Promise<null>((resolve) => (stopCommand = () => resolve(null)))
+  const timer = setTimeout(stopCommand, timeoutMs)
+  const began = performance.now()
+  const client = startClient(words, env)
+  try {
+    const code = await Promise.race([client.exited, stopped])
+    const ms = performance.now() - began
+    return { ms, code, output: await client.stop() }
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error
+    await client.stop()
+    return { error: error.message }
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+process.on('message', (message: Launch | 'stop') => {
+  if (message === 'stop') stopCommand()
+  else void launch(message).then((result) => process.send?.(result))
+})
+// The exit kills a command that still runs, as after SIGKILL of fourtwelve.
+process.on('disconnect', () => process.exit())

@@ -1,0 +1,163 @@
+/**
+ * Runs the user's command on the clusters of the rows, and protects the user's files from it.
+ * Invariant: every run starts with the data, the Terraform state and the token file that the setup has left. The setup
+ * runs once, and each cluster restores a backup from after it, so its tokens and files are valid in every row.
+ */
+
+import type { Words } from '@fourtwelve/grader/client-process'
+import { protectFiles } from '@fourtwelve/protection'
+import { planProtection } from '@fourtwelve/protection/plan'
+import { dialectOf } from '@fourtwelve/protocol'
+import { testControl, type RunningCluster } from '@fourtwelve/test-cluster'
+import { chooseTls } from '@fourtwelve/test-cluster/preflight'
+import { UserError } from '@fourtwelve/text'
+import { once } from 'node:events'
+import { listClientVariables } from '../../../cluster/client-variables.ts'
+import { listTestFlags } from '../../../cluster/options.ts'
+import type { ServePlan } from '../../../cluster/plan.ts'
+import { withCluster, writeCertificate } from '../../../cluster/with-cluster.ts'
+import type { Io } from '../../../terminal/io.ts'
+import { say } from '../../../terminal/say.ts'
+import { InterruptedError } from '../../../terminal/signals.ts'
+import { TIMEOUT_MS_DEFAULT } from '../../../user-command/options.ts'
+import { setUp } from '../../../user-command/set-up.ts'
+import { createTrafficCounter, type JobTraffic } from './job-traffic.ts'
+import type { Ending } from './launcher-process.ts'
+import { startLauncher } from './launcher.ts'
+import type { ClusterRow, ProgramPlan } from './plan-clusters.ts'
+import type { ProgramFlags } from './program-options.ts'
+
+export type Job = Ending & JobTraffic
+
+export interface RunningRow {
+  readonly row: ClusterRow
+  runJob(): Promise<Job>
+}
+
+export interface Runner {
+  readonly reference: RunningRow
+  /** The clusters of these rows run until the promise of `use` settles. */
+  withRows(rows: readonly ClusterRow[], use: (running: readonly RunningRow[]) => Promise<void>): Promise<void>
+}
+
+interface RunnerOptions {
+  readonly words: Words
+  readonly flags: ProgramFlags
+  readonly plan: ProgramPlan
+  readonly io: Io
+  readonly signal: AbortSignal
+  readonly onSetup: (variables: Readonly<Record<string, string>>) => void
+}
+
+interface RowCluster {
+  readonly running: RunningCluster
+  readonly env: NodeJS.ProcessEnv
+  readonly takeTraffic: () => Promise<JobTraffic>
+}
+
+const CATCH_UP_MINUTES_MAX = 5
+const NO_TOKEN = { VAULT_TOKEN: undefined, BAO_TOKEN: undefined }
+
+export async function withRunner(options: RunnerOptions, use: (runner: Runner) => Promise<void>): Promise<void> {
+  const { words, flags, plan, io, signal } = options
+  const interrupted = once(signal, 'abort')
+  const protection = await planProtection(
+    { setup: flags.setup, main: [words] },
+    flags.allowRemoteState === true,
+    io.env,
+  )
+  const ownTls = await chooseTls(flags, plan.flags.host, io.readText)
+  const files = protectFiles(protection, { env: io.env, say: (...message) => say(io.stderr, ...message) })
+  const launcher = startLauncher(signal)
+  const undo: (() => void)[] = []
+  let started = 0
+
+  const withRowCluster = (row: ClusterRow, tlsCert: string | undefined, useCluster: UseCluster): Promise<void> => {
+    signal.throwIfAborted()
+    const { served, balancer } = row
+    const own = { ...plan.flags, ...listTestFlags(`-${started++}`), ...(tlsCert !== undefined && { tlsCert }) }
+    const listening = { host: own.host, hasOnePort: false, port: 0, controlPort: 0 }
+    const servePlan: ServePlan = {
+      flags: own,
+      served,
+      ownTls,
+      listening: { ...listening, balancer: { port: 0, mode: balancer } },
+    }
+    const counter = createTrafficCounter(dialectOf(served.config))
+    return withCluster(servePlan, io, {
+      tokenLog: files.tokenLog,
+      onReset: () => undefined,
+      watchRecords: counter.watchRecords,
+      onLagNote: counter.onLagNote,
+      use: (running, caFile) =>
+        useCluster({
+          running,
+          env: { ...files.env, ...listClientVariables(running, caFile, own.readyFile) },
+          takeTraffic: () => running.cluster.collectRecords().then(() => counter.take()),
+        }),
+    })
+  }
+
+  const useReference = async (first: RowCluster, tlsCert: string | undefined): Promise<void> => {
+    let requests = 0
+    const countRequests = async (): Promise<number> => (requests += (await first.takeTraffic()).requests)
+    signal.throwIfAborted()
+    const setup =
+      flags.setup === undefined
+        ? undefined
+        : await setUp(flags.setup, first.running, first.env, io, interrupted, countRequests)
+    if (setup === null) throw new InterruptedError()
+    try {
+      options.onSetup(setup?.variables ?? {})
+      const variables = { ...(flags.token === false && NO_TOKEN), ...setup?.variables }
+      const resetFiles = files.endSetup(variables)
+      const backup = await first.running.cluster.snapshot()
+      const prepare = (row: ClusterRow, { running, env, takeTraffic }: RowCluster): RunningRow => ({
+        row,
+        async runJob() {
+          resetFiles()
+          await running.cluster.renumber(backup, 'restore')
+          await Promise.race([waitForStandbys(running), interrupted])
+          await takeTraffic()
+          const ending = await launcher.run({
+            words,
+            env: { ...env, ...variables, ...files.finalVariables },
+            timeoutMs: flags.timeout ?? TIMEOUT_MS_DEFAULT,
+          })
+          files.throwIfRefused()
+          return { ...ending, ...(await takeTraffic()) }
+        },
+      })
+      const withRows: Runner['withRows'] = ([row, ...rest], useRows) =>
+        row === undefined
+          ? useRows([])
+          : withRowCluster(row, tlsCert, (cluster) =>
+              withRows(rest, (others) => useRows([prepare(row, cluster), ...others])),
+            )
+      await use({ reference: prepare(plan.reference, first), withRows })
+    } finally {
+      await setup?.stop()
+    }
+  }
+
+  try {
+    // All clusters share one certificate, because the setup may have stored it.
+    const tlsCert = ownTls === null ? undefined : writeCertificate(ownTls.cert, undo)
+    await withRowCluster(plan.reference, tlsCert, (first) => useReference(first, tlsCert))
+  } finally {
+    await launcher.stop()
+    files.end()
+    for (const step of undo) step()
+  }
+}
+
+type UseCluster = (cluster: RowCluster) => Promise<void>
+
+const waitForStandbys = ({ control }: RunningCluster): Promise<void> =>
+  testControl(control)
+    .waitUntilApplied('all', CATCH_UP_MINUTES_MAX * 60_000)
+    .catch(() => {
+      throw new UserError(
+        `a standby has not caught up within ${CATCH_UP_MINUTES_MAX} minutes: lower the lag, or end the faults that the command injects`,
+      )
+    })

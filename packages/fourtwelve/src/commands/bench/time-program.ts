@@ -1,0 +1,197 @@
+/** Times the user's own program for `bench -- COMMAND`, and turns its runs into the rows that a file has. */
+
+import type { Words } from '@fourtwelve/grader/client-process'
+import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
+import { dialectOf, getOrCreate, MICROS_PER_MS, parseDuration, sumBy } from '@fourtwelve/protocol'
+import { describeLagPlan } from '@fourtwelve/report'
+import { count, textWidth, UserError } from '@fourtwelve/text'
+import { isCompared, type Compared, type Samples } from '@fourtwelve/verdict'
+import { PROGRAM_CLIENT, PROGRAM_FORMAT } from '../../baselines/program-format.ts'
+import type { Io } from '../../terminal/io.ts'
+import { findOrigin } from '../../terminal/origin.ts'
+import { startProgressLine } from '../../terminal/output.ts'
+import { labelLag } from './measure-row.ts'
+import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
+import { describeSettings, readProgramBaseline } from './program/compare-runs.ts'
+import {
+  describeIgnoredErrors,
+  listHarmedJobs,
+  sampleJobs,
+  summarizeRuns,
+  type CountedJob,
+} from './program/job-figures.ts'
+import { createProgramMask, type ProgramMask } from './program/mask-program.ts'
+import { hasLag, planClusters, type ClusterRow } from './program/plan-clusters.ts'
+import type { ProgramFlags } from './program/program-options.ts'
+import { withRunner, type Job } from './program/run-jobs.ts'
+import { describeEnding, runInTurns, UnusableProgram } from './program/take-turns.ts'
+import { labelRun } from './row-findings.ts'
+import { summarizeRows, type MeasuredRow } from './summarize-rows.ts'
+
+const NO_FLAGS = { set: [], seed: null, mitigation: null }
+
+export async function benchProgram(
+  words: Words,
+  flags: BenchFlags & ProgramFlags,
+  { onStage, onRows }: BenchDeps,
+  io: Io,
+): Promise<Outcome> {
+  const plan = planClusters(flags, io)
+  const { reference, groups } = plan
+  const compare = await readProgramBaseline(flags, io)
+  const origin = findOrigin(null, true)
+  const behindStatus = dialectOf(reference.served.config).behind.status
+  const secrets = { given: reference.served.given, variables: {}, env: io.env }
+  const createMask = (): ProgramMask => createProgramMask(words, flags, secrets)
+  const runs = new Map<ClusterRow, CountedJob[]>()
+  let failure: { readonly where: string; readonly job: Job } | undefined
+  let unusable: Finding | undefined
+
+  const measure = (row: ClusterRow, mask: ProgramMask): Measurement => {
+    const jobs = runs.get(row) ?? []
+    const sample = sampleJobs(jobs)
+    const ignored = describeIgnoredErrors(jobs, behindStatus)
+    const remark = ignored === null ? null : mask.maskText(ignored)
+    const isChecked = flags.check === true && (row !== reference || plan.isReferenceAsked)
+    const harm = [...listHarmedJobs(jobs), ...listFindings('ignored-error', 'inconclusive', remark)]
+    const measured = {
+      ...describeRow(row),
+      ...summarizeRuns(jobs, sample),
+      check: isChecked ? decideResult(harm) : undefined,
+      sample,
+      simulated: null,
+      samples: new Map([null, PROGRAM_CLIENT].map((client) => [client, sample])),
+      flags: NO_FLAGS,
+    }
+    const compared = compare?.(measured, origin, describeSettings(mask.program, flags, reference))
+    return { row: measured, compared, remark, hasMissedLag: hasLag(row) && !jobs.some(({ hasMetLag }) => hasMetLag) }
+  }
+
+  const summarize = (): Outcome => {
+    const mask = createMask()
+    const all = [reference, ...groups.flat()].filter((row) => runs.has(row)).map((row) => measure(row, mask))
+    const rows = all.map(({ row }) => row)
+    const outcome = summarizeRows(
+      {
+        jobs: { name: mask.program, isProgram: true, behindStatus, rows },
+        origin,
+        comparisons: new Map<Samples, Compared>(
+          all.flatMap(({ row, compared }) => (compared === undefined ? [] : [[row.samples, compared]])),
+        ),
+        findings: [...plan.findings, ...(unusable === undefined ? [] : [unusable]), ...listMissedLags(all)],
+        remarks: all.flatMap(({ row, remark }) =>
+          listFindings('ignored-error', 'warning', remark && `${labelRun(row, rows)}: ${remark}`),
+        ),
+        notApplicable: plan.notApplicable,
+        command: mask.command,
+        hints: [],
+      },
+      flags,
+      io,
+    )
+    const settings = describeSettings(mask.program, flags, reference)
+    return {
+      ...outcome,
+      whyInvalid: unusable?.text,
+      saved: { program_format: PROGRAM_FORMAT, workload: mask.program, settings },
+      ...(failure !== undefined && { output: formatFailure(failure.where, failure.job, mask) }),
+    }
+  }
+  const formatFailure = (where: string, job: Job, mask: ProgramMask): readonly string[] => {
+    const lines = mask.formatOutput(job.output, textWidth(io.stdout), flags.verbose === true)
+    const ending = `${where} ${describeEnding(job, flags.timeout)}`
+    return lines.length === 0 ? [`${ending}, without output.`] : [`${ending}. Its last output:`, ...lines]
+  }
+
+  const announce = (stage: number, detail: string): void => onStage(`${stage} of ${groups.length + 1}, ${detail}`)
+  announce(1, flags.setup === undefined ? 'a run without lag' : 'the setup and a run without lag')
+  const signal = io.watchSignals?.() ?? new AbortController().signal
+  const onSetup = (variables: object): void => void Object.assign(secrets.variables, variables)
+  try {
+    await withRunner({ words, flags, plan, io: clearProgressFirst(io), signal, onSetup }, (runner) =>
+      runInTurns(runner, {
+        plan,
+        flags,
+        now: io.now,
+        onStage(at, detail) {
+          const [first = reference] = groups[at] ?? []
+          announce(at + 2, `${detail} at a lag of ${labelLag(first.served.lag)}`)
+        },
+        onJob(row, job) {
+          const { output: _, ...counted } = job
+          getOrCreate(runs, row, () => []).push(counted)
+          if (job.code !== 0) failure ??= { where: `A run of ${row.name} at ${labelLag(row.served.lag)}`, job }
+          onRows(summarize)
+        },
+        listUndecided: (rows) => listUndecided(rows, (row) => measure(row, createMask()).compared),
+      }),
+    )
+  } catch (error) {
+    if (error instanceof UserError) throw new UserError(createMask().maskText(error.message))
+    if (!(error instanceof UnusableProgram)) throw error
+    // The rows are dropped, because their failures could be mistaken for an effect of lag.
+    runs.clear()
+    unusable = { code: error.code, severity: 'inconclusive', text: error.message }
+    failure = error.job.code === 0 ? undefined : { where: 'A run without lag', job: error.job }
+  }
+  return summarize()
+}
+
+interface Measurement {
+  readonly row: MeasuredRow
+  readonly compared: Compared | undefined
+  readonly remark: string | null
+  /** The row has a lag, but no request has reached a standby that was behind. */
+  readonly hasMissedLag: boolean
+}
+
+function describeRow({
+  name,
+  served,
+}: ClusterRow): Pick<MeasuredRow, 'name' | 'standbys' | `lag${'' | 'Label' | 'Ms'}`> {
+  const lag = describeLagPlan(served.lag)
+  const constant = parseDuration(lag)
+  return {
+    name,
+    standbys: sumBy(served.topology, ({ standbys }) => standbys),
+    lag,
+    lagLabel: labelLag(served.lag),
+    lagMs: constant === null ? null : constant / MICROS_PER_MS,
+  }
+}
+
+/** Only `none` gets this note, because the other rows are meant to avoid the lag. */
+const listMissedLags = (all: readonly Measurement[]): readonly Finding[] =>
+  listFindings(
+    'lag-not-met',
+    'note',
+    all.flatMap(({ row, hasMissedLag }) =>
+      hasMissedLag && row.name === 'none'
+        ? `At a lag of ${row.lagLabel} with ${count(row.standbys, 'standby')}, no request reached one that was behind. If the command outlasts that lag, raise --lags.`
+        : [],
+    ),
+  )
+
+/** Further runs cannot change the verdict once a figure is worse. */
+function listUndecided(
+  rows: readonly ClusterRow[],
+  compare: (row: ClusterRow) => Compared | undefined,
+): readonly ClusterRow[] {
+  const outcomes = rows.map((row) => {
+    const comparison = compare(row)?.comparison
+    return isCompared(comparison) ? comparison.changes.map(({ outcome }) => outcome) : []
+  })
+  return outcomes.flat().includes('worse') ? [] : rows.filter((_, at) => outcomes[at]?.includes('undecided'))
+}
+
+/** Returns an Io whose messages replace the progress line, instead of continuing it. */
+const clearProgressFirst = (io: Io): Io => ({
+  ...io,
+  stderr: {
+    ...io.stderr,
+    write(text) {
+      startProgressLine(io).update(() => '')
+      io.stderr.write(text)
+    },
+  },
+})
