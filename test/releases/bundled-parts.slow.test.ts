@@ -27,6 +27,7 @@ test.each([
   ['5adfc4a', []],
   ['87daef7', []],
   ['cf9b166', []],
+  ['8aad922', []],
 ])('the parts of %s continue, except for changed scenarios such as %j', async (release, changed) => {
   const folder = createFolder('fourtwelve-release-')
   const file = join(folder, 'part.json')
@@ -45,7 +46,7 @@ test.each([
     }
   }
   expect(refused, 'after rewording a scenario, add its former wording to shards/saved-wordings.json').toEqual([
-    ...(release === 'cf9b166' ? [] : WITHOUT_LOGINS),
+    ...(['cf9b166', '8aad922'].includes(release) ? [] : WITHOUT_LOGINS),
     ...changed,
   ])
 })
