@@ -83,7 +83,10 @@ export async function testMutants(
     })),
   ]
   const results: TaskResult[] = []
-  const queue = tasks.entries()
+  // Unlike an array's iterator, a generator ends when one of its loops throws, so no task starts after a failure.
+  const queue = (function* (): Generator<[number, FuzzTask]> {
+    yield* tasks.entries()
+  })()
   let progress: MutationTestProgress = { mutants: 0, of: mutants.length, baselineSeeds: 0 }
   const work = async (): Promise<void> => {
     for (const [at, task] of queue) {

@@ -41,12 +41,17 @@ it.each(ALL_MUTANTS)(
   },
 )
 
-it('a mutant is also loaded without the bundle, as in a clone after an edit', async () => {
-  const task = { mutant: 'index-before-write', dialect: 'vault', endsAt: 'any', first: 1, count: 10 } as const
-  expect(
-    await runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, () => {}, UNBUNDLED),
-  ).not.toBeNull()
-})
+const ONE_OF_EACH_PACKAGE = [...new Map(ALL_MUTANTS.map((mutant) => [mutant.package, mutant])).values()]
+
+it.each(ONE_OF_EACH_PACKAGE)(
+  'a mutant in $package is also loaded without the bundle, as in a clone after an edit',
+  async ({ name, dialect, liveness }) => {
+    const task = { mutant: name, dialect, liveness, endsAt: 'any', first: stored[name], count: SEEDS } as const
+    expect(
+      await runFuzzThread({ ...task, step: 1, milliseconds: null, shrinks: false }, () => {}, UNBUNDLED),
+    ).not.toBeNull()
+  },
+)
 
 it(
   'no other invariant catches the mutant of majority-progress',

@@ -1,7 +1,7 @@
 /** Loads the code of mitigations only if `--mitigation` names one, because most runs do not need that code. */
 
 import type { Scenario } from '@fourtwelve/scenario'
-import { type Finding } from '@fourtwelve/checker'
+import type { Finding } from '@fourtwelve/checker'
 
 /**
  * Applies `--mitigation`, and throws UserError if it does not fit the scenario. `findings` gets one for each client
