@@ -39,8 +39,8 @@ const formatKnown = (value: number | null | undefined, format: (value: number) =
 const FIGURES: readonly Figure[] = [
   { title: 'jobs that fail', format: (row) => (row.failed === 0 ? `0/${row.jobs}` : formatShare(row.failed_share)) },
   { title: 'p95 of a job', format: formatP95 },
-  { title: 'active node busy', format: (row) => formatKnown(row.active_busy, percent) },
-  { title: 'busiest standby', format: (row) => formatKnown(row.standby_busy, percent) },
+  { title: 'active node busy', format: (row) => formatKnown(row.active_busy, formatShare) },
+  { title: 'busiest standby', format: (row) => formatKnown(row.standby_busy, formatShare) },
   {
     title: 'highest rate',
     format: (row) => formatKnown(row.max_jobs_per_second, (rate) => `${row.failed > 0 ? '<' : ''}${rate}/s`),
