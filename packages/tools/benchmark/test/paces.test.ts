@@ -4,11 +4,11 @@ import { listPaces } from '../dist/forwarding/paces.js'
 test('a fast machine starts with 600 jobs at 300 a second, and can step down to 20', () => {
   const paces = listPaces({}, 1e6)
   expect(paces.map(({ rate }) => rate)).toEqual([300, 200, 150, 100, 75, 50, 30, 20])
-  expect(paces.map(({ jobs }) => jobs)).toEqual([600, 300, 200, 140, 100, 100, 100, 100])
+  expect(paces.map(({ jobs }) => jobs)).toEqual([600, 240, 180, 120, 100, 100, 100, 100])
 })
 
 test.each([
-  [290, 100],
+  [390, 100],
   [1, 20],
 ])('a machine that is full at %d jobs a second starts at %d', (full, rate) => {
   expect(listPaces({}, full)[0].rate).toBe(rate)

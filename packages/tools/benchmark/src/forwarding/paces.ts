@@ -10,7 +10,7 @@ export interface Pace {
 export const CHOSEN_RATE_MAX = 300
 export const CHOSEN_RATE_MIN = 20
 /** A chosen rate is at most this share of the warm-up's rate, because jobs queue long before the CPU is saturated. */
-const LOAD_MAX = 0.4
+const LOAD_MAX = 0.3
 
 export const DEFAULT_JOBS = 600
 /**
@@ -19,9 +19,9 @@ export const DEFAULT_JOBS = 600
  */
 const PACES: readonly Pace[] = [
   { rate: CHOSEN_RATE_MAX, jobs: DEFAULT_JOBS },
-  { rate: 200, jobs: 300 },
-  { rate: 150, jobs: 200 },
-  { rate: 100, jobs: 140 },
+  { rate: 200, jobs: 240 },
+  { rate: 150, jobs: 180 },
+  { rate: 100, jobs: 120 },
   ...[75, 50, 30, CHOSEN_RATE_MIN].map((rate) => ({ rate, jobs: 100 })),
 ]
 
