@@ -2,17 +2,11 @@
 
 import { formatDuration, micros, MICROS_PER_MS, MICROS_PER_SECOND, parseDuration, sumBy } from '@fourtwelve/protocol'
 import { describeLagPlan, explainVerdict } from '@fourtwelve/report'
-import {
-  describeOverload,
-  simulateForSample,
-  takeSample,
-  takeSamples,
-  type LiveReport,
-  type Side,
-} from '@fourtwelve/verdict'
+import { describeOverload, simulateForSample, takeSamples, type LiveReport, type Side } from '@fourtwelve/verdict'
 import { describeLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
-import { getWrittenName, type CountName, type Warn } from '@fourtwelve/scenario'
-import { P99, runLive, type LiveRun } from '../../runners/live-run.ts'
+import { getWrittenName, type Warn } from '@fourtwelve/scenario'
+import { listCopies, summarizeJobs } from '../../runners/job-figures.ts'
+import { runLive, type LiveRun } from '../../runners/live-run.ts'
 import { checkRun } from './check-rows.ts'
 import { countTraffic, type Traffic } from './count-traffic.ts'
 import type { BenchFlags } from './outcome.ts'
@@ -58,41 +52,6 @@ export const labelLag = (plan: LagPlan): string =>
     const ends = [0, 1].map(quantileOf(model.distribution)).map((time) => formatDuration(micros(time)))
     return label.replace(describeLag({ ...model, spikes: null }), `${ends.join(' to ')} from a trace`)
   }, describeLagPlan(plan))
-
-/** Lists the names that the copies of a client have in a run, or those of all clients for null. */
-const listCopies = ({ scenario }: LiveRun, client: string | null): readonly string[] =>
-  scenario.clients.filter((one) => client === null || getWrittenName(one) === client).map(({ name }) => name)
-
-type JobFigures = Pick<
-  MeasuredRow,
-  'jobs' | 'sample' | `p${50 | 95 | 99}Ms` | 'failed' | 'stale' | 'rejections' | 'forwarded' | `isP${95 | 99}Disturbed`
->
-
-/** Returns the times and the shares of one client's jobs, or of all jobs for null. */
-export function summarizeJobs(report: LiveRun, client: string | null): JobFigures {
-  // The clients are added up, because the counts of the whole run include the requests of steps.
-  const count = (metric: CountName): number =>
-    sumBy(listCopies(report, client), (name) =>
-      report.run.measurements.value({ name: metric, client: name }, { kind: 'count' }),
-    )
-  const jobs = count('jobs')
-  const divideByJobs = (total: number): number => total / Math.max(1, jobs)
-  const sample = takeSample(report, client)
-  const { p50 = null, p95 = null, p99 = null } = sample.job_time_ms
-  return {
-    jobs,
-    sample,
-    p50Ms: p50,
-    p95Ms: p95,
-    p99Ms: p99,
-    failed: divideByJobs(sample.failed_jobs),
-    stale: divideByJobs(sample.stale_jobs),
-    rejections: divideByJobs(count('http_412')),
-    forwarded: divideByJobs(sample.forwarded_jobs),
-    isP95Disturbed: sample.invalid_percentiles.includes(95),
-    isP99Disturbed: report.isDisturbed({ metric: { name: 'job_time', client }, aggregate: P99 }),
-  }
-}
 
 function summarizeRun(
   report: LiveRun,

@@ -54,8 +54,8 @@ function removeListeners({ worker }: Thread): void {
 }
 
 /**
- * Returns a spare or new thread that runs `entry` and waits for its setup. A node prefers a thread that has run the node
- * with its ID before, because V8 has optimized that thread's code for the same role.
+ * Returns a spare or new thread that runs `entry` and waits for its setup. A node prefers a thread that has run the
+ * node with its ID before, because V8 has optimized that thread's code for the same role.
  */
 export function takeThread(entry: URL, node?: string): Thread {
   const all = listSpares(entry.href)

@@ -6,8 +6,8 @@
  */
 export const DELAY_MS_MAX = 20
 /**
- * At most this share of the work in a `DelayTally` may be late. The share is low, because a job wakes several threads in
- * turn, and is late if any of them is.
+ * At most this share of the work in a `DelayTally` may be late. The share is low, because a job wakes several threads
+ * in turn, and is late if any of them is.
  */
 const LATE_SHARE_MAX = 0.1
 /** One stall of up to this many milliseconds is no overload, unless it delays most of the work. */

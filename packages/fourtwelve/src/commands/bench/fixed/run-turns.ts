@@ -8,9 +8,9 @@ import type { FinishedJob } from '@fourtwelve/scenario'
 import { explainVerdict } from '@fourtwelve/report'
 import { UserError } from '@fourtwelve/text'
 import { describeOverload } from '@fourtwelve/verdict'
+import { summarizeJobs } from '../../../runners/job-figures.ts'
 import { runLive, type LiveHooks, type LiveRun } from '../../../runners/live-run.ts'
 import { callAt } from '../../../runners/live-schedule.ts'
-import { summarizeJobs } from '../measure-row.ts'
 import type { SharedCluster, Turn } from './plan-turns.ts'
 
 /** A rate is not given up before this time, because one short stall can delay most of the first jobs. */
