@@ -227,9 +227,9 @@ export interface ClientLoad {
   readonly retry: RetryOverride
   /** Sets the option of the same name in the client's policy. Only a mitigation sets it, and no key of a file. */
   readonly sendsHigherIndex?: true
-  /** Keeps the retries of a request on the node of its first attempt. No key of a file sets it. */
+  /** Sends the retries of a request to the node of its first attempt. A scenario file cannot set this option. */
   readonly retriesOnSameNode?: true
-  /** Takes the shortest wait before each retry. No key of a file sets it. */
+  /** Makes the client take the shortest possible wait before each retry. A scenario file cannot set this option. */
   readonly hasShortestWaits?: true
   /** If `scheduled` is set, the client runs exactly these jobs, which are listed in the order of their starts. */
   readonly scheduled?: readonly ScheduledJob[]
