@@ -162,3 +162,4 @@ export {
   type Route,
 } from './lag-limits/routes.ts'
 export { listNewInSecondary } from './lag-limits/first-logins.ts'
+export { listAheads } from './lag-limits/short-tokens.ts'

@@ -1,6 +1,6 @@
 /** Reduces each client to its few quickest jobs, which give a standby the least time to catch up. */
 
-import { listQuickestJobs } from '@fourtwelve/comparison'
+import { listAheads, listQuickestJobs } from '@fourtwelve/comparison'
 import { micros, milliseconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import { findHighestTried, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 
@@ -9,8 +9,6 @@ const FORCED_JOBS = 2
 const SESSIONS_MAX = 8
 /** The requests of a job take about this long at most, apart from their pauses and the lag. */
 const JOB_TIME: Micros = milliseconds(200)
-
-const listAheads = ({ arrival }: ClientLoad): readonly Micros[] => ('ahead' in arrival ? arrival.ahead : [])
 
 /** Replaces each list of pauses with its shortest entry, and makes a reader start `ahead` of its writer. */
 const fixPauses = ({ arrival, flow, ...client }: ClientLoad, ahead: number): ClientLoad => ({
