@@ -6,6 +6,7 @@
 export { formatCapacity } from './forwarding/capacity-text.ts'
 export { drawChart } from './forwarding/chart.ts'
 export {
+  describeOver,
   drawFileJobs,
   explainInvalidFile,
   listFileTables,

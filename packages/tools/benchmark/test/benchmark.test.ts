@@ -161,10 +161,9 @@ test('--only refuses an item that matches no table', () => {
   expect(() => chooseTables(',')).toThrow('--only "," matches no table')
 })
 
-test('a small share of failed jobs is escaped in the chart', () => {
+test('a small share of failed jobs is not rounded to none in the chart', () => {
   const chart = drawChart(changeStored(/^failed$/, 0.005))
-  expect(chart).toContain('&lt;1% fail')
-  expect(chart).not.toContain('<1%')
+  expect(chart).toContain('0.5% fail')
 })
 
 test("every output shows the names that --mitigation takes, and Vault's setting below its row", () => {

@@ -7,6 +7,7 @@ import { joinWords, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import { addBaselineOptions } from '../../inputs/baseline.ts'
 import { readMitigation } from '../../inputs/mitigation-option.ts'
+import { readAxis } from '../../inputs/over-option.ts'
 import { readSeed, readSetting } from '../../inputs/run-options.ts'
 import { writeReport } from '../../page/write-page.ts'
 import type { CommandContext } from '../../terminal/command.ts'
@@ -27,7 +28,8 @@ Examples:
   $ fourtwelve bench mine.yaml
   $ fourtwelve bench --config vault.yaml --lags 800ms -- python client.py
   $ fourtwelve bench mine.yaml --lags 50ms,3s --mitigation go,batch --csv
-  $ fourtwelve bench mine.yaml --mitigation fast-retry --by-client --check
+  $ fourtwelve bench mine.yaml --mitigation none --over clients.ci.retry.max=2,4,8
+  $ fourtwelve bench mine.yaml --by-client --check
   $ fourtwelve bench mine.yaml --baseline ../main --report bench.html
   $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
@@ -45,6 +47,7 @@ const USED_BY: Readonly<Record<string, readonly ((typeof TABLE_NAMES)[number] | 
   only: TABLE_NAMES,
   mitigation: [FILE, PROGRAM, 'first-read'],
   set: [FILE, PROGRAM],
+  over: [FILE],
   seed: [FILE],
   'by-client': [FILE],
   baseline: [FILE],
@@ -74,6 +77,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
       readMitigations,
     )
     .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
+    .option('--over <path=values>', 'with a file: rows for each value of a path of --set (repeatable)', readAxis)
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--by-client', 'with a file: give each client its own rows')
     .option('--check', 'judge every row by its failed jobs and the thresholds')

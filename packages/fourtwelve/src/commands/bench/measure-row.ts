@@ -15,7 +15,7 @@ import type { MeasuredRow } from './summarize-rows.ts'
 
 /** Returns one row for all clients, or with `--by-client` a row for each. */
 export async function measureRow(
-  { name, scenario, source, flags: ofRow }: PlannedRow,
+  { name, over, scenario, source, flags: ofRow }: PlannedRow,
   flags: BenchFlags,
   warn: Warn,
   signal?: AbortSignal,
@@ -35,6 +35,7 @@ export async function measureRow(
     simulated,
     rows: clients.map((client) => ({
       name,
+      over,
       whyInvalid,
       check,
       simulated: simulated?.get(client) ?? null,

@@ -1,7 +1,7 @@
 /** Defines what the benchmarks of the fixed job and of a file have in common. */
 
 import type { ForwardingOptions, JsonRow } from '@fourtwelve/benchmark'
-import type { Mitigation } from '@fourtwelve/comparison'
+import type { Axis, Mitigation } from '@fourtwelve/comparison'
 import type { Sheet } from '@fourtwelve/report'
 import type { Setting, Unmet } from '@fourtwelve/scenario'
 import type { Screen } from '@fourtwelve/text'
@@ -16,6 +16,7 @@ export interface BenchFlags extends Omit<ForwardingOptions, 'standbys'>, Baselin
   readonly check?: true
   readonly byClient?: true
   readonly mitigation?: readonly Mitigation[]
+  readonly over?: readonly Axis[]
   readonly set?: readonly Setting[]
   readonly out: string
   readonly report?: string

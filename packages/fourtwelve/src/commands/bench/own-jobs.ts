@@ -1,5 +1,7 @@
 /** Measures the jobs of a file on live clusters, one row at a time. */
 
+import { describeOver } from '@fourtwelve/benchmark'
+import { formatAxis } from '@fourtwelve/comparison'
 import { dialectOf, formatDuration, micros, seconds, sumBy, wholeSeconds } from '@fourtwelve/protocol'
 import {
   assessRange,
@@ -22,6 +24,7 @@ import { findOrigin } from '../../terminal/origin.ts'
 import { compareRow, measureEarlier, planBaselines } from './compare-rows.ts'
 import { labelLag, measureRow } from './measure-row.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
+import { listPoints } from './over-points.ts'
 import { listSettings, planRows, type Plan } from './plan-rows.ts'
 import { listStepErrors } from './check-rows.ts'
 import { summarizeRows, type MeasuredRow } from './summarize-rows.ts'
@@ -31,6 +34,11 @@ const WARM_UP_TIME = seconds(5)
 /** A row takes about this long beyond its duration, to start its cluster, end its last jobs and check its history. */
 const ROW_OVERHEAD = seconds(1.5)
 
+function estimateTime(scenario: Scenario): number {
+  const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
+  return sumPlannedTime(scenario) + scenario.cooldown + pauses + ROW_OVERHEAD
+}
+
 export async function benchOwnJobs(
   file: string,
   flags: BenchFlags,
@@ -39,7 +47,7 @@ export async function benchOwnJobs(
 ): Promise<Outcome> {
   const plan = planRows(file, flags, io)
   const { scenario } = plan
-  checkLiveTime(scenario, 'shorten it, as with --set duration=1m')
+  for (const row of plan.rows) checkLiveTime(row.scenario, 'shorten it, as with --set duration=1m')
   const origin = findOrigin(scenario.seed, true)
   const baselines = await planBaselines(file, flags, plan, origin)
   const comparisons = new Map<Samples, Compared>()
@@ -65,9 +73,8 @@ export async function benchOwnJobs(
     unmet,
   })
   if (plan.rows.length === 0) return summarize()
-  const pauses = Math.max(...scenario.clients.map(({ flow }) => sumBy(flow, ({ pause }) => pause)))
-  const runs = plan.rows.length + baselines.filter(({ toMeasure }) => toMeasure !== null).length
-  const time = WARM_UP_TIME + runs * (sumPlannedTime(scenario) + scenario.cooldown + pauses + ROW_OVERHEAD)
+  const runs = [...plan.rows.map((row) => row.scenario), ...baselines.flatMap(({ toMeasure }) => toMeasure ?? [])]
+  const time = WARM_UP_TIME + sumBy(runs, estimateTime)
   const estimate = formatDuration(seconds(wholeSeconds(micros(time))))
   io.stderr.write(
     `Measuring ${count(plan.rows.length, 'row')} takes about ${estimate}. --set duration=TIME changes that.\n`,
@@ -80,7 +87,7 @@ export async function benchOwnJobs(
   for (const one of warmed) await warmUp(one, WARM_UP_TIME / warmed.length, signal)
 
   for (const [at, row] of plan.rows.entries()) {
-    const stage = `${at + 2} of ${plan.rows.length + 1}, ${row.name} at a lag of ${labelLag(row.scenario.lag)}`
+    const stage = `${at + 2} of ${plan.rows.length + 1}, ${row.name} at a lag of ${labelLag(row.scenario.lag)}${describeOver(row)}`
     const baseline = baselines[at]
     const earlier = baseline?.toMeasure ?? null
     if (earlier !== null) onStage(`${stage}, the baseline`)
@@ -124,6 +131,7 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
     `fourtwelve bench ${formatInput(file, flags, standbys.length > 1 ? undefined : standbys[0])}`,
     standbys.length > 1 && `--standbys ${standbys.join(',')}`,
     lags && `--lags ${lags.map((ms) => `${ms}ms`).join(',')}`,
+    ...(flags.over ?? []).map((axis) => `--over ${shellQuote(formatAxis(axis))}`),
     `--mitigation ${[...names].join(',')}`,
     byClient && '--by-client',
     check && '--check',
@@ -137,7 +145,8 @@ function formatCommand(file: string, flags: BenchFlags, plan: Plan): string {
 /** Returns the command that shows why jobs fail, if they fail in every row. */
 function listHints(file: string, flags: BenchFlags, rows: readonly MeasuredRow[]): readonly string[] {
   const lag = flags.lags === undefined ? '' : ` --lag ${Math.max(...flags.lags)}ms`
-  const input = formatInput(file, flags, flags.standbys?.at(-1)) + lag
+  const set = [...(flags.set ?? []), ...(listPoints(flags).at(-1)?.set ?? [])]
+  const input = formatInput(file, { ...flags, set }, flags.standbys?.at(-1)) + lag
   return rows.every(({ failed }) => failed > 0) ? [`to see why jobs fail: npx fourtwelve run ${input}`] : []
 }
 

@@ -1,9 +1,11 @@
 /** Turns a file and the flags of `bench` into one scenario for each row. */
 
+import { describeOver } from '@fourtwelve/benchmark'
 import { isBaseline, tryMitigation } from '@fourtwelve/comparison'
 import type { LagPlan } from '@fourtwelve/runtime-contract'
 import { convertFlag, type ReadText, type Scenario, type Setting, type Warn } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
+import { isDeepStrictEqual } from 'node:util'
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import { pickFlags, recordSource, type Source, type SourceFlags } from '../../baselines/source.ts'
 import { loadRun } from '../../inputs/load-run.ts'
@@ -11,11 +13,12 @@ import { addMitigation, listMitigationFindings, readMitigation } from '../../inp
 import { checkGiven } from '../../inputs/workload.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { BenchFlags } from './outcome.ts'
+import { listPoints, type Point } from './over-points.ts'
 import { rememberFiles, type RunSource } from '../../inputs/repeated-file.ts'
 
 export const DEFAULT_ROWS: readonly string[] = ['none', 'go', 'fast-retry', 'new-token-forwarding', 'batch']
 
-export interface PlannedRow {
+export interface PlannedRow extends Pick<Point, 'over'> {
   readonly name: string
   readonly scenario: Scenario
   /** The source loads the row's scenario again, for the simulations that `--check` needs. */
@@ -24,7 +27,7 @@ export interface PlannedRow {
 }
 
 export interface Plan {
-  /** This scenario has the flags applied, with the first number of standbys and the first lag, but no mitigation. */
+  /** This scenario has the flags applied, with the first value of each list, but no mitigation. */
   readonly scenario: Scenario
   readonly rows: readonly PlannedRow[]
   readonly notApplicable: Readonly<Record<string, string>>
@@ -60,37 +63,55 @@ function loadJobs(file: string, flags: Parameters<typeof loadRun>[1], readText: 
   return scenario
 }
 
+/** Warns of each row that repeats an earlier one, because a mitigation or a flag replaces the value of `--over`. */
+const listIdleValues = (rows: readonly PlannedRow[]): readonly string[] =>
+  rows.flatMap(({ name, scenario, over }) => {
+    const same = over && rows.find((row) => row.name === name && isDeepStrictEqual(row.scenario, scenario))
+    return same === undefined || isDeepStrictEqual(same.over, over)
+      ? []
+      : `${name} runs the same jobs${describeOver(same)} as${describeOver({ over })}.`
+  })
+
 export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
-  const { standbys = [undefined], lags = [undefined], mitigation = DEFAULT_ROWS.map(readMitigation) } = flags
+  // A check of other rows would fail a good file because of a client that the user does not have.
+  const defaults = flags.check === true ? ['none'] : DEFAULT_ROWS
+  const { standbys = [undefined], lags = [undefined], mitigation = defaults.map(readMitigation) } = flags
+  const points = listPoints(flags)
   const readText = rememberFiles(io.readText)
-  const { source, traces } = recordSource(file, flags.set ?? [], readText)
+  const { source, traces } = recordSource(file, [...(flags.set ?? []), ...points.flatMap(({ set }) => set)], readText)
   const findings: Finding[] = []
   const rows: PlannedRow[] = []
-  const notApplicable: Record<string, string> = {}
-  const [first] = standbys.flatMap((size) =>
-    lags.map((ms) => {
-      const set = [...listSettings(flags, size), ...convertFlag('lag', ms === undefined ? ms : `${ms}ms`, '--lags')]
-      const scenario = loadJobs(file, { ...flags, set, traces }, readText, (_, finding) => findings.push(finding))
-      for (const one of mitigation) {
-        const changed = tryMitigation(one, scenario)
-        if ('reason' in changed) {
-          notApplicable[one.name] = changed.reason
-          continue
-        }
-        const options = { set, ...(!isBaseline(one) && { mitigation: one.name }) }
-        rows.push({
-          name: one.name,
-          scenario: changed,
-          flags: pickFlags({ ...options, seed: flags.seed }),
-          source: { file, options, readText, mitigate: (varied) => addMitigation(one, varied) },
-        })
-        if (!isBaseline(one)) findings.push(...listMitigationFindings(one, scenario))
+  const skipped: (Pick<PlannedRow, 'name' | 'over'> & { readonly reason: string })[] = []
+  const planPoint = (set: readonly Setting[], { over }: Point): Scenario => {
+    const scenario = loadJobs(file, { ...flags, set, traces }, readText, (_, finding) => findings.push(finding))
+    for (const one of mitigation) {
+      const changed = tryMitigation(one, scenario)
+      if ('reason' in changed) {
+        skipped.push({ name: one.name, over, reason: changed.reason })
+        continue
       }
-      return scenario
+      const options = { set, ...(!isBaseline(one) && { mitigation: one.name }) }
+      rows.push({
+        name: one.name,
+        over,
+        scenario: changed,
+        flags: pickFlags({ ...options, seed: flags.seed }),
+        source: { file, options, readText, mitigate: (varied) => addMitigation(one, varied) },
+      })
+      if (!isBaseline(one)) findings.push(...listMitigationFindings(one, scenario))
+    }
+    return scenario
+  }
+  const [first] = standbys.flatMap((size) =>
+    lags.flatMap((ms) => {
+      const set = [...listSettings(flags, size), ...convertFlag('lag', ms === undefined ? ms : `${ms}ms`, '--lags')]
+      return points.map((point) => planPoint([...set, ...point.set], point))
     }),
   )
   if (first === undefined) throw new Error('commander refuses an empty list')
-  const reasons = Object.entries(notApplicable).map(([name, reason]) => `${name} does not apply: ${reason}.`)
+  const describeSkipped = ({ name, over, reason }: (typeof skipped)[number]): string =>
+    `${name} does not apply${rows.some((row) => row.name === name) ? describeOver({ over }) : ''}: ${reason}.`
+  const reasons = [...new Set(skipped.map(describeSkipped))]
   if (rows.length === 0 && flags.check !== true) throw new UserError(`${file}: ${reasons.join(' ')}`)
   const severity = flags.mitigation === undefined ? 'note' : 'inconclusive'
   return {
@@ -98,7 +119,11 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
     rows,
     source,
     readText,
-    notApplicable,
-    findings: [...findings, ...listFindings('not-applied', severity, reasons)],
+    notApplicable: Object.fromEntries(skipped.map(({ name, reason }) => [name, reason])),
+    findings: [
+      ...findings,
+      ...listFindings('not-applied', severity, reasons),
+      ...listFindings('mitigation-without-effect', 'warning', listIdleValues(rows)),
+    ],
   }
 }

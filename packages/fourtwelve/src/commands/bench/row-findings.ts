@@ -1,13 +1,13 @@
 /** Names the run behind each row, and says which run a finding is about. */
 
-import type { FileRow } from '@fourtwelve/benchmark'
+import { describeOver, type FileRow } from '@fourtwelve/benchmark'
 import type { Finding } from '@fourtwelve/checker'
 import { count } from '@fourtwelve/text'
 import type { Compared } from '@fourtwelve/verdict'
 
 /** Returns a name for the run behind a row, which differs from those of the other runs in `rows`. */
-export const labelRun = ({ name, lagLabel, standbys }: FileRow, rows: readonly FileRow[]): string =>
-  `${name} at ${lagLabel}${rows.some((row) => row.standbys !== standbys) ? ` with ${count(standbys, 'standby')}` : ''}`
+export const labelRun = ({ name, lagLabel, standbys, over }: FileRow, rows: readonly FileRow[]): string =>
+  `${name} at ${lagLabel}${rows.some((row) => row.standbys !== standbys) ? ` with ${count(standbys, 'standby')}` : ''}${describeOver({ over })}`
 
 /** Lists the findings of all checked rows. Each begins with the name of its row, unless it is only a note. */
 export const listRowFindings = (rows: readonly FileRow[]): readonly Finding[] =>

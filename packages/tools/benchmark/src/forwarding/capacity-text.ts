@@ -1,10 +1,10 @@
 /** Formats the table `capacity`. */
 
 import type { FigureTable } from '@fourtwelve/report'
-import { count, joinWords, PLAIN, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
+import { count, formatShare, joinWords, PLAIN, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded, WIDTH } from '../measuring/row.ts'
-import { formatLag, formatShare } from './figures.ts'
+import { formatLag } from './figures.ts'
 import { CAPACITY_MITIGATIONS } from './capacity.ts'
 import { listCaptions } from './row-names.ts'
 import type { CapacityRow, CapacityTable } from './result.ts'

@@ -43,7 +43,7 @@ export function drawChart({ capacity, firstRead }: Forwarding): string | null {
 
 export function joinParts(parts: readonly ChartPart[]): string {
   const height = addHeights(parts)
-  const svg = [
+  return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${CHART_WIDTH}" height="${height}" viewBox="0 0 ${CHART_WIDTH} ${height}" role="img">`,
     `<title>${parts.map(({ title }) => title).join('. ')}</title>`,
     '<style>text{font:13px system-ui,sans-serif}.value{font-size:11px}.title{font-size:16px}',
@@ -57,6 +57,4 @@ export function joinParts(parts: readonly ChartPart[]): string {
     ]),
     '</svg>\n',
   ].join('\n')
-  // A share such as `<1%` is text, and not the start of a tag.
-  return svg.replaceAll(/<(?=\d)/g, '&lt;')
 }

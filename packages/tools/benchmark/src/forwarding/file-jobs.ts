@@ -5,7 +5,9 @@ import { escapeXml, formatJobRate, formatLatency, STATUSES, type FigureTable } f
 import {
   count,
   formatMark,
+  formatShare,
   formatVerdict,
+  joinWords,
   PLAIN,
   textWidth,
   truncate,
@@ -16,7 +18,6 @@ import {
 } from '@fourtwelve/text'
 import { type Result } from '@fourtwelve/checker'
 import { joinParts } from './chart.ts'
-import { formatShare } from './figures.ts'
 import { drawJobs, FILE_PANELS, PROGRAM_PANELS } from './jobs-chart.ts'
 import type { JobsRow } from './result.ts'
 import { MEASURED_COLUMNS, tabulateJobs, type Columns } from './retry-or-forward.ts'
@@ -27,6 +28,8 @@ import { formatP99, markHeading, warnOfTail } from './validity.ts'
 export interface FileRow extends JobsRow {
   /** `client` is null if the row has the jobs of all clients. */
   readonly client: string | null
+  /** Maps each path of `--over` to its value in this row. */
+  readonly over?: Readonly<Record<string, string>> | undefined
   readonly standbys: number
   readonly stale: number
   readonly p95Ms: number | null
@@ -62,6 +65,14 @@ export interface FileJobs {
 
 const NAME_LENGTH_MAX = 60
 
+/** Returns words to append to a row's name, such as ` with rate=5/s`, or nothing without `--over`. */
+export const describeOver = ({ over }: Pick<FileRow, 'over'>): string =>
+  over === undefined
+    ? ''
+    : ` with ${Object.entries(over)
+        .map((setting) => setting.join('='))
+        .join(' and ')}`
+
 export const explainInvalidFile = ({ rows }: FileJobs): string | undefined =>
   rows.find(({ whyInvalid }) => whyInvalid !== undefined)?.whyInvalid
 
@@ -69,22 +80,38 @@ export const explainInvalidFile = ({ rows }: FileJobs): string | undefined =>
 const formatSpan = (values: readonly number[], format: (value: number) => string): string =>
   [...new Set([Math.min(...values), Math.max(...values)].map(format))].join(' to ')
 
-type Group = readonly [FileRow, ...FileRow[]]
+interface Group {
+  readonly rows: readonly [FileRow, ...FileRow[]]
+  /** If the values of `--over` name the rows, `subject` names their mitigation and the paths. Otherwise it is null. */
+  readonly subject: string | null
+}
 
-function groupRows(rows: readonly FileRow[], keys: readonly ('standbys' | 'lag' | 'client')[]): readonly Group[] {
+type GroupKey = 'name' | 'standbys' | 'lag' | 'client'
+
+const pickKeys = (row: FileRow, keys: readonly GroupKey[]): string => JSON.stringify(keys.map((key) => row[key]))
+
+/** The values of `--over` are left out if the lag and the number of standbys already tell the rows apart. */
+function groupRows(rows: readonly FileRow[], keys: readonly GroupKey[]): readonly Group[] {
+  const listsValues =
+    new Set(rows.map((row) => pickKeys(row, ['name', 'standbys', 'lag', 'client']))).size < rows.length
   const groups = new Map<string, Group>()
   for (const row of rows) {
-    const name = JSON.stringify(keys.map((key) => row[key]))
-    const earlier = groups.get(name)
-    groups.set(name, earlier === undefined ? [row] : [...earlier, row])
+    const { name, over } = row
+    const subject = listsValues && over !== undefined ? `${name} by ${joinWords(Object.keys(over))}` : null
+    const own = subject === null ? row : { ...row, name: Object.values(over ?? {}).join(', ') }
+    const key = `${subject} ${pickKeys(row, keys)}`
+    const earlier = groups.get(key)
+    groups.set(key, { subject, rows: earlier === undefined ? [own] : [...earlier.rows, own] })
   }
   return [...groups.values()]
 }
 
+const titleNames = ({ subject }: Group): string => (subject === null ? 'mitigation' : 'value')
+
 const markName = ({ name, check }: FileRow): string =>
   check === undefined ? name : `${formatMark(STATUSES[check.verdict], PLAIN)} ${name}`
 
-function describeSetup(rows: Group): string {
+function describeSetup(rows: Group['rows']): string {
   const [{ standbys }] = rows
   const [counts, rates] = [rows.map(({ jobs }) => jobs), rows.flatMap(({ rate }) => rate ?? [])]
   const jobs = formatSpan(counts, (value) => count(value, 'job')).replace(/ jobs? to/, ' to')
@@ -119,12 +146,12 @@ const chooseColumns = (jobs: FileJobs, isVerbose: boolean): Columns<FileRow> => 
   ...(isVerbose && { WAL: ({ walEntries }) => walEntries.toFixed(2) }),
 })
 
-function describeGroup(own: Group): Pick<FigureTable, 'heading' | 'notes'> {
+function describeGroup({ rows: own, subject }: Group): Pick<FigureTable, 'heading' | 'notes'> {
   const [{ client, lagLabel }] = own
-  const subject = client === null ? 'Measured' : `Client ${client}`
+  const start = `${client === null ? 'Measured' : `Client ${client}`}${subject === null ? '' : ` with ${subject},`}`
   const invalid = own.flatMap((row) => (row.whyInvalid === undefined ? [] : row.name))
   return {
-    heading: markHeading(`${subject} at a lag of ${lagLabel}: ${describeSetup(own)}`, invalid),
+    heading: markHeading(`${start} at a lag of ${lagLabel}: ${describeSetup(own)}`, invalid),
     notes:
       invalid.length > 0 && invalid.length < own.length
         ? [`Not valid: the ${invalid.length === 1 ? 'row' : 'rows'} ${invalid.join(', ')}`]
@@ -136,8 +163,8 @@ export function listFileTables(result: FileJobs, isVerbose: boolean): readonly F
   const columns = chooseColumns(result, isVerbose)
   return groupRows(result.rows, ['standbys', 'lag', 'client']).map((own) => ({
     ...describeGroup(own),
-    titles: ['mitigation', ...Object.keys(columns)],
-    rows: own.map((row) => [markName(row), ...Object.values(columns).map((format) => format(row))]),
+    titles: [titleNames(own), ...Object.keys(columns)],
+    rows: own.rows.map((row) => [markName(row), ...Object.values(columns).map((format) => format(row))]),
     names: 1,
   }))
 }
@@ -147,7 +174,7 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle, isVerbose:
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
   const tabulate = (own: Group): Section => {
     const { heading, notes } = describeGroup(own)
-    const table = tabulateJobs(own, chooseColumns(result, isVerbose), style, markName)
+    const table = tabulateJobs(own.rows, chooseColumns(result, isVerbose), style, markName, titleNames(own))
     return [...wrap(heading), ...table, ...notes.flatMap(wrap)]
   }
   const warnings = warnOfTail(rows)
@@ -180,12 +207,12 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle, isVerbose:
 }
 
 export function drawFileJobs(result: FileJobs): string {
-  const draw = (rows: Group): ChartPart => {
+  const draw = ({ rows, subject }: Group): ChartPart => {
     const [{ client }] = rows
     const whyInvalid = explainInvalidFile({ ...result, rows })
     return drawJobs({
       title: `The jobs of ${escapeXml(truncate(client === null ? result.name : `${client} in ${result.name}`, NAME_LENGTH_MAX))}`,
-      setup: describeSetup(rows),
+      setup: `${subject === null ? '' : `${escapeXml(truncate(subject, NAME_LENGTH_MAX))}: `}${describeSetup(rows)}`,
       note: 'A percentile has no bar if it falls on a failed job.',
       whyInvalid: whyInvalid && escapeXml(whyInvalid),
       panels: result.isProgram ? PROGRAM_PANELS : FILE_PANELS,

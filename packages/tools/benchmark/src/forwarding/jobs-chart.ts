@@ -1,8 +1,8 @@
 /** Draws the time and the CPU time of a job on a live cluster, for each mitigation and lag. */
 
-import { count } from '@fourtwelve/text'
+import { count, formatShare } from '@fourtwelve/text'
 import { rounded } from '../measuring/row.ts'
-import { formatLag, formatShare } from './figures.ts'
+import { formatLag } from './figures.ts'
 import { nameMitigation } from './row-names.ts'
 import type { FirstRead, JobsRow } from './result.ts'
 import { formatPercentile, FORWARDING_WAIT } from './retry-or-forward.ts'
@@ -75,7 +75,7 @@ export const drawFirstRead = ({ rate, jobs, standbys, rows }: FirstRead): ChartP
     rows: rows.map((row) => ({ ...row, name: nameMitigation(row), lag: formatLag(row.lagMs) })),
   })
 
-/** The texts of a chart are XML. */
+/** The texts of a chart are XML, except the names of its rows. */
 interface JobsChart {
   readonly title: string
   readonly setup: string

@@ -9,7 +9,7 @@ import { warnOfInvalid } from './validity.ts'
 
 type Value = string | number | boolean | null | undefined
 
-export type JsonRow = Readonly<Record<string, Value | Readonly<Record<`p${number}`, number | null | undefined>>>>
+export type JsonRow = Readonly<Record<string, Value | Readonly<Record<string, Value>>>>
 
 const describeJobs = (row: Partial<LiveFigures>, valid: boolean): JsonRow => ({
   job_time_ms: { p50: row.p50Ms, p99: row.p99Ms },
@@ -51,6 +51,7 @@ const describeFileRow = (row: Partial<FileRow>): JsonRow => ({
   wal_entries_per_job: row.walEntries,
   p95_valid: row.whyInvalid === undefined && !row.isP95Disturbed && !isOmitted(row, 95),
   ...(row.activeRequests !== undefined && { active_requests_per_job: row.activeRequests }),
+  ...(row.over && { over: row.over }),
 })
 
 export const listFileRows = ({ rows }: FileJobs): readonly JsonRow[] => rows.map(describeFileRow)
@@ -59,12 +60,14 @@ export const listFileRows = ({ rows }: FileJobs): readonly JsonRow[] => rows.map
 export const outlineFileRows = ({
   byClient,
   check,
+  over = [],
 }: {
   readonly byClient?: true
   readonly check?: true
+  readonly over?: readonly { readonly name: string }[]
 }): readonly JsonRow[] => [
   describeFileRow({ client: byClient ? '' : null, check: check && { verdict: 'inconclusive', findings: [] } }),
-  { job_time_ms: { p95: null } },
+  { job_time_ms: { p95: null }, over: Object.fromEntries(over.map(({ name }) => [name, null])) },
 ]
 
 const describeLag = (ms: number): JsonRow => ({ lag: formatDuration(milliseconds(ms)), lag_ms: ms })
@@ -125,12 +128,15 @@ export function outlineFixedRows(tables: ReadonlySet<unknown>): readonly JsonRow
   return listFixedRows(empty as unknown as Forwarding).filter(({ table }) => tables.has(table))
 }
 
-/** Gives each percentile a column of its own, so that `job_time_ms.p50` becomes `job_time_p50_ms`. */
+/** Gives each percentile and each path of `--over` a column, such as `job_time_p50_ms` or `over.lag`. */
 const flatten = (row: JsonRow): ReadonlyMap<string, Value> =>
   new Map(
     Object.entries(row).flatMap(([name, value]): (readonly [string, Value])[] =>
       typeof value === 'object' && value !== null
-        ? Object.entries(value).map(([percentile, ms]) => [name.replace(/ms$/, `${percentile}_ms`), ms])
+        ? Object.entries(value).map(([key, own]) => [
+            name === 'over' ? `over.${key}` : name.replace(/ms$/, `${key}_ms`),
+            own,
+          ])
         : [[name, value]],
     ),
   )

@@ -1,10 +1,10 @@
 /** Answers the question "retry or forward?" with the figures that were measured at one lag. */
 
 import { DEFAULT_SERVER_CONFIG, MICROS_PER_MS } from '@fourtwelve/protocol'
-import { count, joinWords, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
+import { count, formatShare, joinWords, textWidth, wrapText, type Section, type TextStyle } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
 import { rounded } from '../measuring/row.ts'
-import { formatLag, formatShare } from './figures.ts'
+import { formatLag } from './figures.ts'
 import { listCaptions, nameMitigation } from './row-names.ts'
 import type { FirstRead, FirstReadRow, JobsRow, LiveFigures } from './result.ts'
 import { formatJobTime } from './tables.ts'
@@ -38,10 +38,11 @@ export const tabulateJobs = <Row extends JobsRow>(
   columns: Columns<Row>,
   style: TextStyle,
   formatName: (row: Row) => string = ({ name }) => name,
+  nameTitle: string = 'mitigation',
 ): Section =>
   textTable(
     [
-      { title: 'mitigation', align: 'left' },
+      { title: nameTitle, align: 'left' },
       ...Object.keys(columns).map((title): Column => ({
         title,
         align: 'right',

@@ -3,6 +3,7 @@
 import {
   count,
   formatLabeled,
+  formatShare,
   formatVerdict,
   textWidth,
   wrapText,
@@ -12,7 +13,7 @@ import {
 } from '@fourtwelve/text'
 import { textTable, type Cell, type Column } from '@fourtwelve/text/table'
 import { tabulateCapacity } from './capacity-text.ts'
-import { formatLag, formatShare } from './figures.ts'
+import { formatLag } from './figures.ts'
 import { listCaptions, nameMitigation } from './row-names.ts'
 import { OWN_NAME } from './one-request.ts'
 import type { CapacityTable, FirstRead, FirstReadRow, Forwarding, RequestRow, TokenRow } from './result.ts'

@@ -1,5 +1,7 @@
 /** Provides the shapes and sizes that the parts of the chart share. All sizes are in pixels. */
 
+import { escapeXml } from '@fourtwelve/report'
+import { truncate, wrapText } from '@fourtwelve/text'
 import { listCaptions } from './row-names.ts'
 
 export const CHART_WIDTH = 820
@@ -8,6 +10,8 @@ export const MARGIN = 16
 const STEP = 12
 const GROUP_GAP = 10
 const LINE_HEIGHT = 14
+/** This many characters fit to the left of the bars. A longer name continues in the place of a caption. */
+const NAME_WIDTH = 30
 
 export interface ChartPart {
   readonly title: string
@@ -32,12 +36,13 @@ export const measureGroup = (bars: number): number => Math.max(bars * STEP, 2 * 
 /** Returns the distance of a bar from the top of its group. */
 export const placeBar = (at: number, bars: number): number => (measureGroup(bars) - bars * STEP) / 2 + at * STEP + 1
 
-export function drawGroup(y: number, height: number, mitigation: string): string {
-  const captions = listCaptions(mitigation)
+export function drawGroup(y: number, height: number, name: string): string {
+  const [first = '', ...rest] = wrapText(name, NAME_WIDTH)
+  const captions = rest.length === 0 ? listCaptions(name) : [{ text: truncate(rest.join(' '), NAME_WIDTH) }]
   const baseline = y + (height - captions.length * LINE_HEIGHT) / 2 + 4
   return [
     `<line x1="${MARGIN}" x2="${CHART_WIDTH - MARGIN}" y1="${y}" y2="${y}"/>`,
-    drawText(MARGIN, baseline, 'label', mitigation),
-    ...captions.map(({ text }, at) => drawText(MARGIN, baseline + (at + 1) * LINE_HEIGHT, 'value', text)),
+    drawText(MARGIN, baseline, 'label', escapeXml(truncate(first, NAME_WIDTH))),
+    ...captions.map(({ text }, at) => drawText(MARGIN, baseline + (at + 1) * LINE_HEIGHT, 'value', escapeXml(text))),
   ].join('')
 }

@@ -1,12 +1,12 @@
 /** Formats the tables of the forwarding benchmark as text, for the terminal and for the manual. */
 
 import type { FigureTable } from '@fourtwelve/report'
-import { count, PLAIN, wrapText } from '@fourtwelve/text'
+import { count, formatShare, PLAIN, wrapText } from '@fourtwelve/text'
 import { textTable, type Cell } from '@fourtwelve/text/table'
 import { CONNECTIONS } from '../measuring/load.ts'
 import { rounded, roundFigure, tableText, WIDTH, type Row } from '../measuring/row.ts'
 import { describeCapacity, formatCapacity } from './capacity-text.ts'
-import { formatLag, formatShare } from './figures.ts'
+import { formatLag } from './figures.ts'
 import { listCaptions, nameMitigation } from './row-names.ts'
 import { OWN_NAME } from './one-request.ts'
 import {

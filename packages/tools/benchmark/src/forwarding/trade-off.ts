@@ -3,10 +3,10 @@
  * compared with the Go client's retries on the largest cluster. If those retries fail jobs, the figures stand alone.
  */
 
-import { count } from '@fourtwelve/text'
+import { count, formatShare } from '@fourtwelve/text'
 import { rounded } from '../measuring/row.ts'
 import { findGroup, formatTime } from './capacity-text.ts'
-import { formatLag, formatShare } from './figures.ts'
+import { formatLag } from './figures.ts'
 import type { CapacityRow, CapacityTable, WorkingRow } from './result.ts'
 
 export interface TradeOff {
