@@ -7,6 +7,7 @@ import { normalizePath, pairFiles, skipComparison, type Compared, type NamedFile
 import { describeEarlierFile, isDirectory, listEarlierFiles, type EarlierFile } from './earlier-files.ts'
 import { readJsonValues } from './json-values.ts'
 import type { SavedFile } from './saved-results.ts'
+import { SAVING_COMMANDS, type SavingCommand } from './saving-commands.ts'
 
 export type Partner = EarlierFile | SavedFile
 
@@ -19,12 +20,13 @@ const BASELINE_BYTES_MAX = 64 * 1024 * 1024
 /** Returns null if the release that saved the baseline wrote no samples. */
 async function readBaseline(
   path: string,
-  command: 'run' | 'bench',
+  command: SavingCommand,
   readText: ReadText,
 ): Promise<readonly Partner[] | null> {
   const refuse = (problem: string): never => {
+    const advice = command === 'against' ? 'Save' : 'Name the earlier scenario or its directory, or save'
     throw new UserError(
-      `--baseline ${path} ${problem}. Name the earlier scenario or its directory, or save a result: npx fourtwelve ${command} FILE --json > baseline.json`,
+      `--baseline ${path} ${problem}. ${advice} a result: npx fourtwelve ${SAVING_COMMANDS[command]} --json > baseline.json`,
     )
   }
   const read = readText(path, BASELINE_BYTES_MAX)
@@ -35,7 +37,10 @@ async function readBaseline(
   const isJson = /\.(?:nd)?json$/i.test(path) ? true : !/\.ya?ml$/i.test(path) && /^[{[]/m.test(text)
   const json = isJson ? readJsonValues(text) : null
   if (json !== null && 'problem' in json) return refuse(json.problem)
-  if (json === null || isScenario(json.values)) return [describeEarlierFile(path, path, readText)]
+  if (json === null || isScenario(json.values))
+    return command === 'against'
+      ? refuse('is no saved result, and only a result has the figures of a real cluster')
+      : [describeEarlierFile(path, path, readText)]
   // The schemas are built on demand, because a scenario file needs none of them.
   const { readSavedResult } = await import('./saved-results.ts')
   const saved = new Map<string, SavedFile>()
@@ -60,11 +65,11 @@ const isScenario = ([only, ...rest]: readonly unknown[]): boolean =>
  */
 export async function findPartners(
   path: string,
-  command: 'run' | 'bench',
+  command: SavingCommand,
   files: readonly NewFile[],
   readText: ReadText,
 ): Promise<readonly (Partner | Compared)[]> {
-  const isFolder = isDirectory(path)
+  const isFolder = command !== 'against' && isDirectory(path)
   const earlier = isFolder
     ? await listEarlierFiles(
         path,

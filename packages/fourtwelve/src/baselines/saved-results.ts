@@ -1,8 +1,10 @@
-/** Reads the results that `run --json` and `bench FILE --json` have saved. */
+/** Reads the results that `--json` of `run`, `run --against` and `bench FILE` has saved. */
 
 import { getOrCreate } from '@fourtwelve/protocol'
+import { describeSetup } from '@fourtwelve/real-run/setup'
 import { SAMPLED_PERCENTS, type NamedFile, type Origin, type Samples, type SavedSample } from '@fourtwelve/verdict'
 import { z } from 'zod'
+import { SAVING_COMMANDS, type SavingCommand } from './saving-commands.ts'
 import { BASELINE_FORMAT, type Source, type SourceFlags } from './source.ts'
 
 /** A saved run is the run of a file, or of one mitigation at one lag and size in `bench`. */
@@ -13,6 +15,8 @@ export interface SavedRun {
   readonly flags: SourceFlags | undefined
   readonly samples: Samples<SavedSample>
   readonly simulated?: Samples<SavedSample> | undefined
+  /** A real run has no source, but names its server and its mitigation. */
+  readonly setup?: Readonly<Record<string, string>>
 }
 
 export interface SavedFile extends NamedFile {
@@ -159,10 +163,40 @@ const benchResult = withSource
     }
   })
 
-const RESULTS = { run: runResult, bench: benchResult }
+const realSample = sample
+  .omit({ forwarded_jobs: true, forwarded_requests: true, active_requests: true, active_squares: true })
+  .extend({ succeeded: sample.pick({ jobs: true, job_time_ms: true }) })
 
-/** A release before 2.0.0 printed these fields, and no `version`. */
+const REAL = z.object({ runtime: z.literal('real') })
+
+const againstResult = origin
+  .extend({
+    ...REAL.shape,
+    scenario: text,
+    file: text,
+    server: z.object({ name: text }),
+    nodes: z.array(z.unknown()),
+    mitigation: text.nullable(),
+    real: z.object({}).nullable(),
+    client_samples: z.record(text, realSample),
+  })
+  .transform((one): SavedFile => {
+    const samples = new Map(Object.entries(one.client_samples))
+    const run = { keys: [], origin: origin.parse(one), flags: undefined, samples, setup: describeSetup(one) }
+    return {
+      path: one.file,
+      name: one.scenario,
+      hasClients: one.real === null || samples.size > 0,
+      source: undefined,
+      runs: one.real === null ? [] : [run],
+    }
+  })
+
+const RESULTS = { run: runResult, bench: benchResult, against: againstResult }
+
+/** A release before 2.0.0 printed these fields, and no `version`. For `--against`, so did 2.0.0. */
 const OLDER = {
+  against: REAL.extend({ scenario: text, simulation: z.object({}), version: z.never().optional() }),
   run: z.object({ scenario: text, job_time_ms: z.object({}), version: z.never().optional() }),
   bench: z.object({ workload: text, not_applicable: z.array(text), version: z.never().optional() }),
 }
@@ -172,14 +206,18 @@ const NEWER = z.object({ baseline_format: z.number().gt(BASELINE_FORMAT) })
 /** Returns null for the result of a release that saved no samples. `problem` continues a sentence about the file. */
 export function readSavedResult(
   value: unknown,
-  command: 'run' | 'bench',
+  command: SavingCommand,
 ): SavedFile | null | { readonly problem: string } {
   if (NEWER.safeParse(value).success) return { problem: 'is from a newer release of fourtwelve' }
+  if (command !== 'against' && REAL.safeParse(value).success)
+    return { problem: 'is from a real cluster, so only `run --against` can be compared with it' }
+  if (command === 'against' && (runResult.safeParse(value).success || benchResult.safeParse(value).success))
+    return { problem: "is from fourtwelve's own cluster, so a real cluster cannot be compared with it" }
   const { data, error } = RESULTS[command].safeParse(value)
   if (data !== undefined) return data
   if (OLDER[command].safeParse(value).success) return null
   const field = error.issues[0]?.path.join('.') ?? ''
   return {
-    problem: `is no result of \`${command} FILE --json\`${field === '' ? '' : `, because \`${field}\` is missing or wrong`}`,
+    problem: `is no result of \`${SAVING_COMMANDS[command]} --json\`${field === '' ? '' : `, because \`${field}\` is missing or wrong`}`,
   }
 }

@@ -64,9 +64,9 @@ function checkAgainst(options: RunOptions): void {
   const recording = find('history', 'trace', 'report')
   if (recording !== undefined)
     throw new UserError(
-      `--against cannot be used with --${recording}, because a real server does not report what its nodes do: use --json or --junit`,
+      `--against cannot be used with --${recording}, because a real server does not report what its nodes do: use --json, --markdown or --junit`,
     )
-  const other = find('live', 'steps', 'twice', 'mutant', 'updateExpected', 'markdown', 'baseline', 'tolerance')
+  const other = find('live', 'steps', 'twice', 'mutant', 'updateExpected')
   if (other !== undefined) throw new UserError(`--against cannot be used with --${other}`)
 }
 

@@ -1,7 +1,8 @@
 /** Each format of each command with a result shows the verdict of the exit code. */
 
+import { startCluster } from 'fourtwelve'
 import { main } from 'fourtwelve/commands'
-import { describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, test } from 'vitest'
 import { sampleRows } from '../../../../test/kit/long-tests.ts'
 import { memoryIo, type Ended } from '../memory-io.ts'
 import { FAILS, IS_INCONCLUSIVE, ONLY_CLIENTS, PASSES } from '../scenarios.ts'
@@ -9,6 +10,10 @@ import { writeLogins } from './run/files.ts'
 
 const WORDS = ['PASS', 'FAIL', 'UNKNOWN', 'FAIL']
 const JSON_VERDICTS = ['pass', 'fail', 'inconclusive', 'threshold-missed']
+
+const READS = `duration: 300ms
+given: { secrets: { secret/data/a: { v: 1 } } }
+clients: [{ name: web, arrival: { rate: 10/s }, flow: [{ get: secret/data/a }] }]`
 
 const FILES = {
   'passes.yaml': PASSES,
@@ -18,12 +23,24 @@ const FILES = {
   'harmful.yaml': writeLogins('duration: 1s\nlag: 1m').replace('token: mine', 'token: mine, node: n1'),
   'lagging.yaml': writeLogins('duration: 1s\nlag: 1s'),
   'typo.yaml': writeLogins('duration: 1s\nlag: 1s\nsteps: [{ node: n0, get: secret/data/typo }]'),
+  'reads.yaml': READS,
+  'missing.yaml': READS.replace('get: secret/data/a', 'get: secret/data/b'),
+  'step.yaml': 'steps: [{ node: n0, get: secret/data/a, expect: 200 }]',
+  'unseen.yaml': 'steps: [{ node: n0, get: secret/data/a, expect: 404 }]\nexpect: { must_happen: ["http_412 >= 1"] }',
   'pki.yaml': ONLY_CLIENTS.replace('get: sys/mounts', 'post: sys/mounts/pki, body: { type: pki }'),
 }
 
+/** The cluster starts for the first command that names ADDRESS. */
+let cluster: Awaited<ReturnType<typeof startCluster>> | undefined
+afterAll(() => cluster?.stop())
+
 async function run(line: string, files: object = {}, ...more: string[]): Promise<Ended> {
-  const io = memoryIo({ files: { ...FILES, ...files } })
-  const code = await main([...line.split(' '), ...more], { ...io, untilSignal: () => new Promise(() => undefined) })
+  const real = line.includes('ADDRESS') ? (cluster ??= await startCluster({ standbys: 0, lag: '0s' })) : undefined
+  const io = memoryIo({ files: { ...FILES, ...files }, env: real && { VAULT_TOKEN: real.token } })
+  const code = await main([...line.replace('ADDRESS', real?.url ?? '').split(' '), ...more], {
+    ...io,
+    untilSignal: () => new Promise(() => undefined),
+  })
   return { code, out: io.out(), err: io.err(), files: io.files }
 }
 
@@ -79,6 +96,7 @@ const COMPARE = '--only none,active-only --runs 1 --jobs 1'
 const SWEEP = '--only none,active-only --over lag=1s --jobs 1'
 const FUZZ = '--seeds 1..1 --jobs 1 --out found'
 const BENCH = '--mitigation none --check'
+const AGAINST = '--against ADDRESS --yes'
 const GRADE = 'grade --standbys 1 --only new-token'
 const LOOK_UP = `const { VAULT_ADDR: address, VAULT_TOKEN: given } = process.env
 async function send(path, token, more) {
@@ -100,6 +118,7 @@ interface Inputs {
 }
 
 const RUN_FORMATS = 'text json markdown junit page'
+const AGAINST_FORMATS = 'text json markdown junit'
 const FUZZ_FORMATS = 'text json junit'
 const TABLE_FORMATS = 'text json csv markdown page'
 const SWEEP_FORMATS = 'text json csv page'
@@ -109,6 +128,10 @@ const TABLE: readonly (readonly [line: string, codes: readonly number[], formats
   ['run fails.yaml', [1], RUN_FORMATS],
   ['run unknown.yaml', [2], RUN_FORMATS],
   ['run harmful.yaml', [3], RUN_FORMATS],
+  [`run reads.yaml ${AGAINST}`, [0], AGAINST_FORMATS],
+  [`run step.yaml ${AGAINST}`, [1], AGAINST_FORMATS],
+  [`run unseen.yaml ${AGAINST}`, [2], AGAINST_FORMATS],
+  [`run missing.yaml ${AGAINST}`, [3], AGAINST_FORMATS],
   ['check h.ndjson', [0], 'text json page', { prepare: saveHistory('412') }],
   ['check h.ndjson', [1], 'text json page', { prepare: saveHistory('200') }],
   [`fuzz ${FUZZ}`, [0], FUZZ_FORMATS],
@@ -142,6 +165,21 @@ describe.each(sampleRows(2, TABLE))('%s exits with %j', (line, codes, formats, {
     expect(codes, ended.err).toContain(ended.code)
     for (const name of group) FORMATS[name].check(ended)
   })
+})
+
+const readMutants = ({ caught, of, baseline }) => (caught === of && !baseline.caught ? 0 : 1)
+
+// The JSON of these commands has no `verdict`, so `read` derives the exit code from the fields that it has instead.
+test.each(
+  sampleRows(3, [
+    ['probe ADDRESS --duration 1s', 2, (json) => (json.outcome === 'no-standby' ? 2 : 0)],
+    ['mutants --only election-needs-all-nodes --baseline-seeds 1 --jobs 1 --no-shrink', 0, readMutants],
+    ['mutants --only no-token-index-check --seeds 1 --baseline-seeds 1 --jobs 1 --no-shrink', 1, readMutants],
+  ]),
+)('%s exits with %i, and has that verdict in text and JSON', async (line, code, read) => {
+  const [text, json] = [await run(line), await run(line, {}, '--json')]
+  expect([text.code, json.code, read(JSON.parse(json.out))], text.err + json.out).toEqual([code, code, code])
+  FORMATS.text.check(text)
 })
 
 test.each(TABLE_FORMATS.split(' '))('compare recommends nothing as %s if it is UNKNOWN', async (name) => {

@@ -10,7 +10,7 @@ import { type RunReport } from '@fourtwelve/verdict'
 import { UserError } from '@fourtwelve/text'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkScenario } from './plan/check-scenario.ts'
-import { checkLoad } from './plan/load.ts'
+import { checkLoad, estimateRequests } from './plan/load.ts'
 import { listNeeds, writeNeededPolicy } from './plan/needs.ts'
 import { keepObservable } from './plan/observable.ts'
 import { checkToken } from './remote/check-token.ts'
@@ -28,7 +28,7 @@ export type Progress = 'setting up' | Micros | 'removing'
 
 export interface RealRunOptions extends Pick<
   Outcome,
-  'mitigation' | 'notes' | 'repro' | 'lagErrors' | 'openReads' | 'findings' | 'isStrict'
+  'mitigation' | 'notes' | 'repro' | 'lagErrors' | 'openReads' | 'findings' | 'isStrict' | 'file' | 'origin' | 'compare'
 > {
   readonly env: Environment
   /** Ends the run early. The run still tries to remove what it created. */
@@ -52,10 +52,15 @@ export async function prepareRealRun(
   { env, signal, ...described }: RealRunOptions,
 ): Promise<PreparedRun> {
   const { scenario, run } = simulated
-  const { requests } = run.measurements.counts()
+  const capacity = { addresses: connection.nodes.length, rate: connection.rate }
+  const requests = estimateRequests(
+    scenario,
+    (client) => run.measurements.value({ name: 'requests', client }, { kind: 'count' }),
+    capacity,
+  )
   const plan = checkScenario(scenario)
   await requireNodes(scenario, connection, signal)
-  checkLoad(scenario, requests, connection.nodes.length, connection.rate)
+  checkLoad(scenario, requests, capacity)
   const { program, variablePrefix } = DIALECTS[connection.server.product]
   const user = readCredentials(env, connection.server.product)
   if (user === null)
@@ -95,7 +100,16 @@ export async function prepareRealRun(
         onProgress('removing')
         await inventory.remove(operator)
       }
-      return collectResult({ ...described, simulated, observable, remoteRun, connection, plan, remains: listRemains() })
+      return collectResult({
+        ...described,
+        simulated,
+        observable,
+        remoteRun,
+        connection,
+        capacity,
+        plan,
+        remains: listRemains(),
+      })
     },
     listWrongJobs: () => wrongJobs,
     describeRemains() {

@@ -1,7 +1,7 @@
 /** Runs scenarios in simulated time. Pure: the same code runs in Node.js and in a browser. */
 
 export { checkGivenReplies, GivenError, givenRequests, type GivenRequest } from './given-requests.ts'
-export { InstantLoopError, isUnpausedLoop } from './instant-loops.ts'
+export { InstantLoopError } from './instant-loops.ts'
 export { explainJwtDate } from './jwt-date.ts'
 export { noteVaultWarning, runWorkload, startRun, type Listeners, type StartedRun } from './start-run.ts'
 export { checkRange } from './check-range.ts'

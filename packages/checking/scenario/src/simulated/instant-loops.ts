@@ -24,14 +24,14 @@ const ADVICE = 'Give its `arrival` a `think` time such as 10ms, set `network.cli
  */
 export class InstantLoopError extends GivenError {}
 
-export interface LoopWatch {
+interface LoopWatch {
   readonly onJob: (job: FinishedJob) => void
   /** Returns the error for a loop that has too many such jobs, or that will have. */
   readonly findError: () => InstantLoopError | null
 }
 
 /** Returns whether only the duration of its jobs keeps a client from running a million of them a second. */
-export const isUnpausedLoop = ({ arrival, flowsMax, scheduled }: ClientLoad): boolean =>
+const isUnpausedLoop = ({ arrival, flowsMax, scheduled }: ClientLoad): boolean =>
   arrival.kind === 'closed' && arrival.think <= THINK_MIN && flowsMax === null && scheduled === undefined
 
 /** Returns the earliest time at which a fault, a quota or a spike of lag could make the jobs take longer. */

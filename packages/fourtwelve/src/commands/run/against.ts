@@ -5,13 +5,17 @@ import {
   connect,
   createSuite,
   createTwin,
+  findLoopDelay,
   prepareRealRun,
   surveyCluster,
+  writeResultMarkdown,
   writeResultText,
   type AgainstResult,
+  type CompareRealRun,
   type Connection,
   type PreparedRun,
   type Progress,
+  type Twin,
   type TwinSource,
 } from '@fourtwelve/real-run'
 import {
@@ -22,12 +26,14 @@ import {
   type Mitigation,
 } from '@fourtwelve/comparison'
 import { formatDuration, seconds, wholeSeconds } from '@fourtwelve/protocol'
-import { junitXml, reproCommand, type JunitSuite } from '@fourtwelve/report'
+import { formatResult, junitXml, reproCommand, type JunitSuite } from '@fourtwelve/report'
 import { type RunReport } from '@fourtwelve/verdict'
-import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
+import { GivenError, InstantLoopError, runWorkload } from '@fourtwelve/scenario/simulated'
 import type { Scenario, Setting, Warn } from '@fourtwelve/scenario'
 import { count, shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
 import { decideResult, type Finding } from '@fourtwelve/checker'
+import { BASELINE_FORMAT, escapeNonAscii } from '../../baselines/source.ts'
+import { listBaselineFlags } from '../../inputs/baseline.ts'
 import { loadRun } from '../../inputs/load-run.ts'
 import type { RunOptions } from '../../inputs/run-options.ts'
 import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
@@ -38,6 +44,8 @@ import { realCryptoFor } from '../../runners/scenario-crypto.ts'
 import { simulateScenario } from '../../runners/simulate-scenario.ts'
 import { formatFilesVerdict } from '../../terminal/files-verdict.ts'
 import { printWarnings } from '../../terminal/print-warnings.ts'
+import { findOrigin } from '../../terminal/origin.ts'
+import { prepareComparisons } from './compare-real-runs.ts'
 
 interface LoadedFile extends TwinSource {
   readonly file: string
@@ -45,6 +53,8 @@ interface LoadedFile extends TwinSource {
 }
 
 interface CheckedFile {
+  /** `command` repeats the real run. */
+  readonly command: string
   readonly simulated: RunReport
   readonly run: PreparedRun
 }
@@ -67,13 +77,15 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
   let connection: Connection | undefined
   let lacksConsent = false
   try {
+    const comparisons = await prepareComparisons(sources, options, io.readText)
     const opened = await connect(options.against ?? [], io.env, options.rate ?? null, interruption.signal)
     connection = opened
     for (const { text, command } of await surveyCluster(opened, io.env))
       io.stderr.write(`${wrapLines(text, textWidth(io.stderr))}\n${command === undefined ? '' : `  ${command}\n`}\n`)
     const checked: CheckedFile[] = []
-    for (const source of sources) {
-      const one = await inFile(source.file, io, () => prepareFile(source, options, opened, interruption.signal, io))
+    for (const [at, source] of sources.entries()) {
+      const context = { options, connection: opened, signal: interruption.signal, compare: comparisons[at] }
+      const one = await inFile(source.file, io, () => prepareFile(source, context, io))
       if (one === null) return EXIT.badInput
       checked.push(one)
     }
@@ -81,13 +93,9 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     lacksConsent = options.yes !== true
     if (lacksConsent) await requireConsent(io)
     lacksConsent = false
-    return await performAll(checked, interruption, io, (result, { simulated, run }, at, seconds) => {
-      const details = { isVerbose: options.verbose === true, wrongJobs: run.listWrongJobs() }
-      const text =
-        options.json === true
-          ? `${JSON.stringify(result)}\n`
-          : writeResultText(result, simulated, textStyle(io.stdout, io.env), details)
-      io.stdout.write(suites.size > 0 && options.json !== true ? `\n${text}` : text)
+    return await performAll(checked, interruption, io, (result, file, at, seconds) => {
+      if (suites.size > 0 && options.json !== true) io.stdout.write('\n')
+      printResult(result, file, files.length > 1, options, io)
       suites.set(at, createSuite(result, seconds))
       return exitCodeOf(result.verdict)
     })
@@ -101,6 +109,26 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
       io.results.write(options.junit, junitXml(all, files))
     }
   }
+}
+
+function printResult(
+  result: AgainstResult,
+  { simulated, run, command }: CheckedFile,
+  hasOtherFiles: boolean,
+  { json, markdown, verbose }: RunOptions,
+  { stdout, stderr, env }: Io,
+): void {
+  if (json === true)
+    return stdout.write(`${escapeNonAscii(JSON.stringify({ ...result, baseline_format: BASELINE_FORMAT }))}\n`)
+  if (markdown !== true) {
+    const details = { isVerbose: verbose === true, wrongJobs: run.listWrongJobs() }
+    return stdout.write(writeResultText(result, simulated, textStyle(stdout, env), details))
+  }
+  const heading = hasOtherFiles ? `${result.scenario} (${result.file})` : result.scenario
+  stdout.write(writeResultMarkdown(result, heading, command))
+  // The log of a CI step gets the verdict, if the Markdown goes to a file.
+  if (!stdout.isTerminal)
+    stderr.write(`${formatResult(result, result.reason, textStyle(stderr, env)).verdict.join('\n')}\n`)
 }
 
 /** Runs `act`. If that throws an error about the user's input, prints it with the file's name and returns null. */
@@ -135,15 +163,46 @@ function loadFile(file: string, mitigation: Mitigation | null, options: RunOptio
   return { file, findings, scenario: loaded.scenario, set: options.set, load: loadAgain, mitigation }
 }
 
+interface FileContext {
+  readonly options: RunOptions
+  readonly connection: Connection
+  readonly signal: AbortSignal
+  readonly compare: CompareRealRun | undefined
+}
+
+interface SimulatedTwin extends Twin {
+  readonly simulated: RunReport
+  readonly lagErrors: readonly LagErrorCheck[]
+}
+
+async function simulateTwin(source: TwinSource, { server }: Connection): Promise<SimulatedTwin> {
+  const twin = createTwin(source, server)
+  const simulated = simulateScenario(twin.scenario, { realCrypto: await realCryptoFor(twin.scenario) })
+  return { ...twin, simulated, lagErrors: checkCoverage(source.scenario) }
+}
+
+/** A closed loop whose jobs take no simulated time gets a network, which the real run ignores. */
+async function simulateWithinRate(source: TwinSource, connection: Connection): Promise<SimulatedTwin> {
+  try {
+    return await simulateTwin(source, connection)
+  } catch (error) {
+    if (!(error instanceof InstantLoopError)) throw error
+    const delay = findLoopDelay(source.scenario, { addresses: connection.nodes.length, rate: connection.rate })
+    const set: readonly Setting[] = [...source.set, ['network.client', delay]]
+    const scenario = source.load(set)
+    if (scenario === null) throw error
+    const twin = await simulateTwin({ ...source, scenario, set }, connection)
+    const note = `The simulation has network.client=${delay}, because the jobs of a closed loop would take no time there.`
+    return { ...twin, notes: [...twin.notes, note] }
+  }
+}
+
 async function prepareFile(
   source: LoadedFile,
-  { strict }: RunOptions,
-  connection: Connection,
-  signal: AbortSignal,
+  { options, connection, signal, compare }: FileContext,
   { env }: Io,
 ): Promise<CheckedFile> {
-  const { scenario, set, notes } = createTwin(source, connection.server)
-  const simulated = simulateScenario(scenario, { realCrypto: await realCryptoFor(scenario) })
+  const { scenario, set, notes, simulated, lagErrors } = await simulateWithinRate(source, connection)
   const mitigation = source.mitigation?.name ?? null
   const simulateCommand = reproCommand({ file: source.file, seed: scenario.seed, set })
   const addresses = connection.nodes.map(({ endpoint }) => endpoint.address).join(',')
@@ -151,7 +210,13 @@ async function prepareFile(
     mitigation === null
       ? simulateCommand
       : `${simulateCommand} --against ${shellQuote(addresses)} --mitigation ${mitigation}`
-  const lagErrors = checkCoverage(source.scenario)
+  const command = [
+    reproCommand({ file: source.file, seed: scenario.seed, set: source.set }),
+    `--against ${shellQuote(addresses)}`,
+    ...(mitigation === null ? [] : [`--mitigation ${mitigation}`]),
+    ...(options.rate === undefined ? [] : [`--rate ${options.rate}`]),
+    ...listBaselineFlags(options),
+  ].join(' ')
   const openReads = listReadsWithinLag(source.scenario)
   const described = {
     mitigation,
@@ -160,9 +225,12 @@ async function prepareFile(
     lagErrors,
     openReads,
     findings: source.findings,
-    isStrict: strict === true,
+    isStrict: options.strict === true,
+    file: source.file,
+    origin: findOrigin(scenario.seed, true),
+    compare,
   }
-  return { simulated, run: await prepareRealRun(simulated, connection, { env, signal, ...described }) }
+  return { simulated, command, run: await prepareRealRun(simulated, connection, { env, signal, ...described }) }
 }
 
 /**

@@ -38,6 +38,7 @@ Examples:
   $ fourtwelve run *.yaml --baseline ../main --markdown
   $ fourtwelve run scenario.yaml --seed 7 --set clients.ci.mitigation=go --json
   $ fourtwelve run mine.yaml --against $NODE1,$NODE2,$NODE3 --mitigation go
+  $ fourtwelve run mine.yaml --against $NODE1 --baseline before.json
 
 --against writes to a real cluster, below a path prefix of its own, and removes all of it afterwards. It reads VAULT_TOKEN, VAULT_NAMESPACE and the TLS variables of probe. It stops as soon as a rate limit quota refuses a request. It exits with 1 if something may remain. After kill -9, \`fourtwelve cleanup\` removes what it has left.
 

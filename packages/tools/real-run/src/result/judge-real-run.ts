@@ -5,6 +5,7 @@ import { evaluateRun, getWrittenName, listThresholds, type MetricName, type Scen
 import { count } from '@fourtwelve/text'
 import { listRunFindings, type MeasuredRun, type RunReport } from '@fourtwelve/verdict'
 import type { Plan } from '../plan/check-scenario.ts'
+import { adviseThinking, type Capacity } from '../plan/load.ts'
 import type { RemoteRun } from '../remote/run-remotely.ts'
 import { findShortfall } from './shortfall.ts'
 
@@ -32,20 +33,25 @@ export function measureRealRun(simulated: RunReport, observable: Scenario, { run
   }
 }
 
-export function listRealFindings(
+/** Says why the jobs did not run at the pace that the file states, or returns null if they did. */
+export function describeSlowPace(
   report: MeasuredRun,
   simulated: RunReport,
-  plan: Plan,
   { delayed }: RemoteRun,
-): readonly Finding[] {
+  capacity: Capacity,
+): string | null {
+  const { requests } = report.run.measurements.counts()
+  if (delayed <= DELAYED_SHARE_MAX * requests) return findShortfall(report, simulated)
+  const flags = adviseThinking(report.scenario, capacity)
+  return `--rate delayed ${delayed} of ${count(requests, 'request')}, which hides lag: raise it, or send less${flags === null ? '' : `, as with ${flags}`}`
+}
+
+/** `slow` is the text of `describeSlowPace`. */
+export function listRealFindings(report: MeasuredRun, plan: Plan, slow: string | null): readonly Finding[] {
   const { requests, lost } = report.run.measurements.counts()
   if (requests > 0 && requests === lost) return listFindings('no-response', 'inconclusive', 'no request got a response')
   const found = listRunFindings(report).filter(({ code }) => code !== 'nothing-tested' && code !== 'not-checked')
   if (found.some(({ severity }) => severity === 'fail' || severity === 'threshold-missed')) return found
-  const slow =
-    delayed > DELAYED_SHARE_MAX * requests
-      ? `--rate delayed ${delayed} of ${count(requests, 'request')}, which hides lag: raise it, or send less`
-      : findShortfall(report, simulated)
   const unseen =
     'the file expects nothing that a real response can show: expect a status, or add a threshold on failed_jobs'
   return [

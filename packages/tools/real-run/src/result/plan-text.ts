@@ -18,7 +18,7 @@ const TYPE_NAMES: Partial<Record<Mount['type'], string>> = {
 interface PlanFacts {
   readonly connection: Connection
   readonly namespace: string | null
-  /** The number of requests that the simulation sent. */
+  /** The run is expected to send this many requests. */
   readonly requests: number
   readonly width: number
 }
