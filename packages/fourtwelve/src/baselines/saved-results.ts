@@ -9,7 +9,7 @@ import { BASELINE_FORMAT, type Source, type SourceFlags } from './source.ts'
 
 /** A saved run is the run of a file, or of one mitigation at one lag and size in `bench`. */
 export interface SavedRun {
-  /** The keys of a run of `bench` are its mitigation, its lag and its number of standbys. */
+  /** The keys of a run of `bench` are its mitigation, its lag, its number of standbys and its values of `--over`. */
   readonly keys: readonly (string | number)[]
   readonly origin: Origin
   readonly flags: SourceFlags | undefined
@@ -128,12 +128,17 @@ const runResult = withSource
     }
   })
 
+/** Returns the same key for the same values of `--over`, whatever the order of the flags is. */
+export const identifyOver = (over: Readonly<Record<string, string>> = {}): string =>
+  JSON.stringify(over, Object.keys(over).toSorted())
+
 const benchRow = z.object({
   ...ofRun,
   mitigation: text,
   client: text.optional(),
   lag: text,
   standbys: amount,
+  over: z.record(text, text).optional(),
   simulated_sample: sample.nullable(),
 })
 
@@ -143,7 +148,7 @@ const benchResult = withSource
     type Sampled = Map<string | null, SavedSample>
     const runs = new Map<string, SavedRun & { readonly samples: Sampled; readonly simulated: Sampled }>()
     for (const row of one.rows) {
-      const keys = [row.mitigation, row.lag, row.standbys]
+      const keys = [row.mitigation, row.lag, row.standbys, identifyOver(row.over)]
       const { samples, simulated } = getOrCreate(runs, JSON.stringify(keys), () => ({
         keys,
         origin: origin.parse(one),

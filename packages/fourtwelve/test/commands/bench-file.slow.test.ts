@@ -210,3 +210,21 @@ test('an earlier scenario is measured live too, and its simulation decides what 
   expect([code, findings[0].text]).toEqual([3, expect.stringMatching(/Worse than the baseline.*job time p50/)])
   expect(findings.at(-1).text).toContain('Changed since the baseline: server: unset to')
 })
+
+test('the rows of --over are checked by themselves, and each finds its own saved baseline', async () => {
+  const files = { 'a.yaml': STALE.replace('4/s', '10/s') }
+  const path = 'clients.app.flow.1.node'
+  const bench = async (flags) => JSON.parse((await command(`bench a.yaml --json ${flags}`.split(' '), { files })).out)
+  const saved = await bench(`--check --over ${path}=n0,n1`)
+  expect(saved.rows.map((row) => [row.mitigation, row.over, row.stale_share])).toEqual([
+    ['none', { [path]: 'n0' }, 0],
+    ['none', { [path]: 'n1' }, 1],
+  ])
+  const failures = saved.findings.filter(({ code }) => code === 'wrong-jobs')
+  expect(failures).toMatchObject([{ text: expect.stringContaining(`none at 1m with ${path}=n1: `) }])
+  expect(saved.command).toBe(`fourtwelve bench a.yaml --over ${path}=n0,n1 --mitigation none --check`)
+  files['main.json'] = JSON.stringify(saved)
+  const { findings } = await bench(`--mitigation none --over ${path}=n1,n0 --baseline main.json`)
+  // A row that was paired with the other value would report the changed node.
+  expect(findings.filter(({ code, text }) => code === 'scenario-changed' || text.includes('no such row'))).toEqual([])
+})

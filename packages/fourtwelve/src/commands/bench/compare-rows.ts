@@ -15,7 +15,7 @@ import {
 } from '@fourtwelve/verdict'
 import { compareSides, loadFileSide, loadSavedSide, type EarlierSide } from '../../baselines/compare-with-partner.ts'
 import { findPartners } from '../../baselines/find-partners.ts'
-import type { SavedRun } from '../../baselines/saved-results.ts'
+import { identifyOver, type SavedRun } from '../../baselines/saved-results.ts'
 import { createDefinition } from '../../baselines/source.ts'
 import { readTolerances } from '../../inputs/baseline.ts'
 import { checkGiven } from '../../inputs/workload.ts'
@@ -32,10 +32,11 @@ export interface RowBaseline {
   readonly toMeasure: Scenario | null
 }
 
-const listKeys = ({ name, scenario }: PlannedRow): SavedRun['keys'] => [
+const listKeys = ({ name, scenario, over }: PlannedRow): SavedRun['keys'] => [
   name,
   describeLagPlan(scenario.lag),
   sumBy(scenario.topology, ({ standbys }) => standbys),
+  identifyOver(over),
 ]
 
 /** A key is ignored if it has only one value in both results, so that a pull request may change it. */
