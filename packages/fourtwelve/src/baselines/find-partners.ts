@@ -17,6 +17,9 @@ interface NewFile extends NamedFile {
 
 const BASELINE_BYTES_MAX = 64 * 1024 * 1024
 
+/** An earlier scenario cannot stand in for a real cluster or a real program. */
+const needsResult = (command: SavingCommand): boolean => command === 'against' || command === 'program'
+
 /** Returns null if the release that saved the baseline wrote no samples. */
 async function readBaseline(
   path: string,
@@ -24,9 +27,9 @@ async function readBaseline(
   readText: ReadText,
 ): Promise<readonly Partner[] | null> {
   const refuse = (problem: string): never => {
-    const advice = command === 'against' ? 'Save' : 'Name the earlier scenario or its directory, or save'
+    const advice = needsResult(command) ? 'Save' : 'Name the earlier scenario or its directory, or save'
     throw new UserError(
-      `--baseline ${path} ${problem}. ${advice} a result: npx fourtwelve ${SAVING_COMMANDS[command]} --json > baseline.json`,
+      `--baseline ${path} ${problem}. ${advice} a result: npx fourtwelve ${SAVING_COMMANDS[command]} > baseline.json`,
     )
   }
   const read = readText(path, BASELINE_BYTES_MAX)
@@ -38,8 +41,10 @@ async function readBaseline(
   const json = isJson ? readJsonValues(text) : null
   if (json !== null && 'problem' in json) return refuse(json.problem)
   if (json === null || isScenario(json.values))
-    return command === 'against'
-      ? refuse('is no saved result, and only a result has the figures of a real cluster')
+    return needsResult(command)
+      ? refuse(
+          `is no saved result, and only a result has the figures of ${command === 'program' ? 'a command' : 'a real cluster'}`,
+        )
       : [describeEarlierFile(path, path, readText)]
   // The schemas are built on demand, because a scenario file needs none of them.
   const { readSavedResult } = await import('./saved-results.ts')
@@ -69,7 +74,7 @@ export async function findPartners(
   files: readonly NewFile[],
   readText: ReadText,
 ): Promise<readonly (Partner | Compared)[]> {
-  const isFolder = command !== 'against' && isDirectory(path)
+  const isFolder = !needsResult(command) && isDirectory(path)
   const earlier = isFolder
     ? await listEarlierFiles(
         path,

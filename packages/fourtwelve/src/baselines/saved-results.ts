@@ -1,9 +1,10 @@
-/** Reads the results that `--json` of `run`, `run --against` and `bench FILE` has saved. */
+/** Reads the results that `--json` of `run`, `run --against` and `bench` has saved. */
 
 import { getOrCreate } from '@fourtwelve/protocol'
 import { describeSetup } from '@fourtwelve/real-run/setup'
 import { SAMPLED_PERCENTS, type NamedFile, type Origin, type Samples, type SavedSample } from '@fourtwelve/verdict'
 import { z } from 'zod'
+import { PROGRAM_CLIENT, PROGRAM_FORMAT } from './program-format.ts'
 import { SAVING_COMMANDS, type SavingCommand } from './saving-commands.ts'
 import { BASELINE_FORMAT, type Source, type SourceFlags } from './source.ts'
 
@@ -15,7 +16,7 @@ export interface SavedRun {
   readonly flags: SourceFlags | undefined
   readonly samples: Samples<SavedSample>
   readonly simulated?: Samples<SavedSample> | undefined
-  /** A real run has no source, but names its server and its mitigation. */
+  /** A run of a real cluster or of a program has no source, but names what it has measured. */
   readonly setup?: Readonly<Record<string, string>>
 }
 
@@ -197,16 +198,42 @@ const againstResult = origin
     }
   })
 
-const RESULTS = { run: runResult, bench: benchResult, against: againstResult }
+const PROGRAM = z.object({ program_format: z.int().positive() })
+
+const programResult = origin
+  .extend({
+    ...PROGRAM.shape,
+    seed: z.null(),
+    workload: text,
+    settings: z.record(text, text),
+    rows: z.array(benchRow.pick({ mitigation: true, lag: true, standbys: true, sample: true })).min(1),
+  })
+  .transform(({ workload, settings, rows, ...measured }): SavedFile => {
+    const { version, seed, date, machine } = measured
+    const runs = rows.map((row) => ({
+      keys: [row.mitigation, row.lag, row.standbys],
+      origin: { version, seed, date, machine },
+      flags: undefined,
+      samples: new Map([[PROGRAM_CLIENT, row.sample]]),
+      setup: settings,
+    }))
+    return { path: workload, name: null, hasClients: true, source: undefined, runs }
+  })
+
+const RESULTS = { run: runResult, bench: benchResult, against: againstResult, program: programResult }
 
 /** A release before 2.0.0 printed these fields, and no `version`. For `--against`, so did 2.0.0. */
 const OLDER = {
+  program: z.never(),
   against: REAL.extend({ scenario: text, simulation: z.object({}), version: z.never().optional() }),
   run: z.object({ scenario: text, job_time_ms: z.object({}), version: z.never().optional() }),
   bench: z.object({ workload: text, not_applicable: z.array(text), version: z.never().optional() }),
 }
 
-const NEWER = z.object({ baseline_format: z.number().gt(BASELINE_FORMAT) })
+const NEWER = z.union([
+  z.object({ baseline_format: z.number().gt(BASELINE_FORMAT) }),
+  z.object({ program_format: z.number().gt(PROGRAM_FORMAT) }),
+])
 
 /** Returns null for the result of a release that saved no samples. `problem` continues a sentence about the file. */
 export function readSavedResult(
@@ -214,6 +241,9 @@ export function readSavedResult(
   command: SavingCommand,
 ): SavedFile | null | { readonly problem: string } {
   if (NEWER.safeParse(value).success) return { problem: 'is from a newer release of fourtwelve' }
+  if (command !== 'program' && PROGRAM.safeParse(value).success)
+    return { problem: 'is the result of a command, so only `bench -- COMMAND` can be compared with it' }
+  if (command === 'program' && !PROGRAM.safeParse(value).success) return { problem: 'is no result of a command' }
   if (command !== 'against' && REAL.safeParse(value).success)
     return { problem: 'is from a real cluster, so only `run --against` can be compared with it' }
   if (command === 'against' && (runResult.safeParse(value).success || benchResult.safeParse(value).success))
@@ -223,6 +253,6 @@ export function readSavedResult(
   if (OLDER[command].safeParse(value).success) return null
   const field = error.issues[0]?.path.join('.') ?? ''
   return {
-    problem: `is no result of \`${SAVING_COMMANDS[command]} --json\`${field === '' ? '' : `, because \`${field}\` is missing or wrong`}`,
+    problem: `is no result of \`${SAVING_COMMANDS[command]}\`${field === '' ? '' : `, because \`${field}\` is missing or wrong`}`,
   }
 }

@@ -34,13 +34,13 @@ export async function readProgramBaseline(flags: ProgramFlags, io: Io): Promise<
   const tolerances = { ...readTolerances(flags), slackMs: PROGRAM_NOISE_MS }
   const { baseline } = flags
   if (baseline === undefined) return null
-  const [partner] = await findPartners(baseline, 'bench', [{ path: '', name: null, hasClients: true }], io.readText)
+  const [partner] = await findPartners(baseline, 'program', [{ path: '', name: null, hasClients: true }], io.readText)
   const saved = partner !== undefined && 'runs' in partner ? partner.runs : []
   return ({ name, lag, standbys, samples }, origin, settings) => {
     const earlier = saved.find(({ keys }) => [name, lag, standbys].every((key, at) => key === keys[at]))
     if (earlier === undefined) return skipComparison(`${baseline} has no such row. Save it with the same flags.`)
     const edits = Object.entries(settings).flatMap(([key, value]) => {
-      const before = (earlier as { setup?: Settings }).setup?.[key] ?? value
+      const before = earlier.setup?.[key] ?? value
       if (before === value) return []
       return key === 'command' ? 'the command' : `${key}: ${before} to ${value}`
     })

@@ -2,7 +2,7 @@
 
 import type { Words } from '@fourtwelve/grader/client-process'
 import { formatDuration, milliseconds } from '@fourtwelve/protocol'
-import { shellQuote, wrapText } from '@fourtwelve/text'
+import { shellQuote, truncate, wrapText } from '@fourtwelve/text'
 import { createMask } from '../../../user-command/mask-secrets.ts'
 import { listNamedSecrets, listUnnamedSecrets, type SecretSources } from '../../../user-command/secret-sources.ts'
 import type { ProgramFlags } from './program-options.ts'
@@ -66,7 +66,7 @@ export function createProgramMask(words: Words, flags: ProgramFlags, sources: Se
         .split(/[\r\n]+/)
         .flatMap((line) => wrapText(line, width - INDENT.length))
         .filter((line) => line.trim() !== '')
-      return lines.slice(isVerbose ? 0 : -OUTPUT_LINES_MAX).map((line) => INDENT + line)
+      return lines.slice(isVerbose ? 0 : -OUTPUT_LINES_MAX).map((line) => truncate(INDENT + line, width))
     },
   }
 }

@@ -8,9 +8,8 @@ import type { Words } from '@fourtwelve/grader/client-process'
 import { protectFiles } from '@fourtwelve/protection'
 import { planProtection } from '@fourtwelve/protection/plan'
 import { dialectOf } from '@fourtwelve/protocol'
-import { testControl, type RunningCluster } from '@fourtwelve/test-cluster'
+import type { RunningCluster } from '@fourtwelve/test-cluster'
 import { chooseTls } from '@fourtwelve/test-cluster/preflight'
-import { UserError } from '@fourtwelve/text'
 import { once } from 'node:events'
 import { listClientVariables } from '../../../cluster/client-variables.ts'
 import { listTestFlags } from '../../../cluster/options.ts'
@@ -55,7 +54,8 @@ interface RowCluster {
   readonly takeTraffic: () => Promise<JobTraffic>
 }
 
-const CATCH_UP_MINUTES_MAX = 5
+type UseCluster = (cluster: RowCluster) => Promise<void>
+
 const NO_TOKEN = { VAULT_TOKEN: undefined, BAO_TOKEN: undefined }
 
 export async function withRunner(options: RunnerOptions, use: (runner: Runner) => Promise<void>): Promise<void> {
@@ -116,8 +116,9 @@ export async function withRunner(options: RunnerOptions, use: (runner: Runner) =
         row,
         async runJob() {
           resetFiles()
+          // Every node starts with all data of the backup, so no standby is behind, however long the lag is.
           await running.cluster.renumber(backup, 'restore')
-          await Promise.race([waitForStandbys(running), interrupted])
+          await running.cluster.leaders()
           await takeTraffic()
           const ending = await launcher.run({
             words,
@@ -150,14 +151,3 @@ export async function withRunner(options: RunnerOptions, use: (runner: Runner) =
     for (const step of undo) step()
   }
 }
-
-type UseCluster = (cluster: RowCluster) => Promise<void>
-
-const waitForStandbys = ({ control }: RunningCluster): Promise<void> =>
-  testControl(control)
-    .waitUntilApplied('all', CATCH_UP_MINUTES_MAX * 60_000)
-    .catch(() => {
-      throw new UserError(
-        `a standby has not caught up within ${CATCH_UP_MINUTES_MAX} minutes: lower the lag, or end the faults that the command injects`,
-      )
-    })

@@ -6,7 +6,10 @@ import { hasLag, type ClusterRow, type ProgramPlan } from './plan-clusters.ts'
 import type { ProgramFlags } from './program-options.ts'
 import type { Job, Runner, RunningRow } from './run-jobs.ts'
 
-/** Without `--jobs`, each row gets this many runs, and as many more as a group of rows can make in `FILLED_MS`. */
+/**
+ * Without `--jobs`, each row gets this many runs, and as many more as a group of rows can make in `FILLED_MS`.
+ * A comparison with a baseline always needs this many.
+ */
 const RUNS_MIN = 10
 const FILLED_MS = 10_000
 /** While the comparison of a row with its baseline is undecided, the row gets up to this many runs. */
@@ -86,7 +89,7 @@ export async function runInTurns({ reference, withRows }: Runner, options: TurnO
       const needsRound = (): boolean =>
         flags.jobs === undefined
           ? rounds < RUNS_MIN || ((now() - began) * (rounds + 1)) / rounds <= FILLED_MS
-          : rounds < flags.jobs
+          : rounds < flags.jobs || (rounds < RUNS_MIN && flags.baseline !== undefined)
       while (needsRound()) await runRound(rows, rounds++)
       const listOpen = (among: readonly RunningRow[]): readonly RunningRow[] => {
         const undecided = listUndecided(rows.map(({ row }) => row))

@@ -1,0 +1,56 @@
+/** The mistakes that `bench -- COMMAND` refuses before it starts anything. */
+
+import { expect, test } from 'vitest'
+import { planClusters } from '../../../dist/commands/bench/program/plan-clusters.js'
+import { command, memoryIo } from '../../memory-io.ts'
+import { ONLY_CLIENTS } from '../../scenarios.ts'
+
+const FILES = {
+  'jobs.yaml': ONLY_CLIENTS,
+  'two.yaml': 'clusters: 2',
+  'old.yaml': 'version: 1.9.0+ent\nlag: 2s',
+  'file.json': JSON.stringify({ baseline_format: 2, workload: 'jobs.yaml', version: '2.1.0', seed: 1, rows: [] }),
+  'program.json': JSON.stringify({ program_format: 1, workload: 'true', version: '2.1.0', seed: null, rows: [] }),
+  'newer.json': JSON.stringify({ program_format: 2 }),
+}
+
+test.each([
+  ['jobs.yaml -- ./job', 'not both. If jobs.yaml describes the cluster, write --config jobs.yaml'],
+  ['./script.sh', 'put it last, after --: fourtwelve bench -- ./script.sh\n'],
+  ['python client.py password=secret', 'fourtwelve bench -- python ...\n'],
+  ['jobs.yaml two.yaml', 'bench takes one file'],
+  ['-- jobs.yaml', 'remove the --'],
+  ['--', 'no command follows --'],
+  ['--config jobs.yaml -- ./job', 'jobs.yaml'],
+  ['--config two.yaml -- ./job', 'add --set clusters=1'],
+  ['--mitigation go -- ./job', '--mitigation go changes the program or its role'],
+  ['--mitigation sticky -- ./job', 'needs a load balancer that bench lacks'],
+  ['--mitigation disable-standby-reads -- ./job', 'it is for OpenBao'],
+  ['--tolerance 5% -- ./job', '--tolerance is for --baseline'],
+  ['--baseline file.json -- ./job', '--baseline file.json is no result of a command'],
+  ['--baseline jobs.yaml -- ./job', '--baseline jobs.yaml is no saved result'],
+  ['--baseline newer.json -- ./job', 'is from a newer release'],
+  ['jobs.yaml --baseline program.json', '--baseline program.json is the result of a command'],
+  ...['--seed 1', '--rate 5', '--by-client', '--only capacity', '--rounds 2', '--reads 2', '--cores 2'].map((flag) => [
+    `${flag} -- ./job`,
+    `${flag.split(' ')[0]} is only for `,
+  ]),
+  ...['--config two.yaml', '--setup true', '--tls', '--no-token', '--timeout 1s', '--dialect openbao'].flatMap((flag) =>
+    [`${flag} jobs.yaml`, flag].map((words) => [words, `${flag.split(' ')[0]} is only for a command`]),
+  ),
+])('bench %s is refused', async (words, message) => {
+  const { code, out, err } = await command(['bench', ...words.split(' ')], { files: FILES })
+  expect([code, out, err, err.includes('stage')]).toEqual([4, '', expect.stringContaining(message), false])
+})
+
+test("the configuration gives the lag, and its version rules out a mitigation's row", () => {
+  const { groups, reference, notApplicable } = planClusters({ config: 'old.yaml' }, memoryIo({ files: FILES }))
+  expect(groups.flat().map(({ name, balancer }) => `${name} ${balancer}`)).toEqual([
+    'none worst-case',
+    'disable-performance-standby worst-case',
+    'active-only plain',
+  ])
+  expect(JSON.stringify(groups[0][0].served.lag)).toContain('2000000')
+  expect(JSON.stringify(reference.served.lag)).not.toContain('2000000')
+  expect(notApplicable).toEqual({ 'new-token-forwarding': expect.stringContaining('1.10 or later') })
+})
