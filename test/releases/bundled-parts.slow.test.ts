@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { createFolder } from '../kit/folders.ts'
+import { leaveRowsToLong } from '../kit/long-tests.ts'
 import { runOnFiles } from './releases.ts'
 
 /** Scenario 14 had a wait up to 1.7.0. */
@@ -25,7 +26,7 @@ test.each([
   ['6f13d49', [WITH_WAIT]],
   ['7cb5acf', []],
   ['5adfc4a', []],
-  ['87daef7', []],
+  ...leaveRowsToLong([['87daef7', []]]),
   ['cf9b166', []],
   ['8aad922', []],
 ])('the parts of %s continue, except for changed scenarios such as %j', async (release, changed) => {
