@@ -130,7 +130,7 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
     runs.push(await runFile(one, { io, readText, options, mitigate, history, compare, ...names }))
   }
   const errors = runs.flatMap((one) => (one.kind === 'not-run' ? one.code : []))
-  // After an error, the history lacks a run or a part of one, so the earlier file remains.
+  // The history is not completed after an error, because it would lack a run. An earlier file at its path then remains.
   if (errors.length === 0) history?.close()
   if (options.junit !== undefined) io.results.write(options.junit, junitXml(runs, files))
   const result = joinResults(runs, files)

@@ -7,7 +7,7 @@ import { exitCodeOfResult } from '../../terminal/exit-codes.ts'
 import { formatFilesVerdict } from '../../terminal/files-verdict.ts'
 import type { RunFileResult } from './run-file.ts'
 
-/** Among several files, each finding begins with the path of its file. */
+/** Joins the findings of all files. If there are several files, each finding begins with the path of its file. */
 export const joinResults = (runs: readonly RunFileResult[], files: readonly string[]): Result =>
   decideResult(
     runs.flatMap((one, at) =>
@@ -17,7 +17,7 @@ export const joinResults = (runs: readonly RunFileResult[], files: readonly stri
     ),
   )
 
-/** Returns the last line of a list of files. */
+/** Returns the summary line that ends the output for several files. */
 export function summarizeFiles(runs: readonly RunFileResult[], seconds: number, style: TextStyle): string {
   const alone = runs.filter(
     (one) => one.kind === 'run' && one.report.result.findings.some(({ code }) => code === 'not-compared'),
