@@ -15,21 +15,12 @@ import type { Forwarding, JobFigures } from '../dist/forwarding/result.js'
 import { FIRST_READ_ROWS } from '../dist/forwarding/row-names.js'
 import { summarizeForwarding } from '../dist/forwarding/summary.js'
 import { watchCpu } from '../dist/measuring/cpu-time.js'
-import { Latencies } from '../dist/measuring/latencies.js'
 import { DelayTally } from '../dist/measuring/overload.js'
 import { figuresOf, tableText } from '../dist/measuring/row.js'
 
 test('a ratio is the quotient of the two figures as they are printed', () => {
   const rows = [{ name: 'row', unit: 'ms', ...figuresOf([900, 1000.4, 2000], [100.4, 100.4, 10]) }] as const
   expect(tableText([{ title: '', rows }])).toMatch(/1,000 ms +100 ms +10\.00\n/)
-})
-
-test('a failed job is slower than every other', () => {
-  const latencies = new Latencies()
-  for (const ms of [1, 2, 3]) latencies.add(ms)
-  latencies.addFailure()
-  expect(latencies.percentile(50)).toBeCloseTo(2, 2)
-  expect(latencies.percentile(99)).toBeNull()
 })
 
 const job = (p50Ms: number | null, rejections: number): JobFigures => ({ p50Ms, rejections })

@@ -42,7 +42,7 @@ export class Latencies {
     return this.#sorted
   }
 
-  /** Returns an aggregate of the values, or 0 if there are none. Times are in microseconds. */
+  /** Returns an aggregate of the values, or 0 if there are none. A time has the unit in which it was added. */
   value(aggregate: Aggregate): number {
     switch (aggregate.kind) {
       case 'count':

@@ -3,10 +3,10 @@
  * with real three-node clusters of Vault and OpenBao, if they are installed.
  */
 
+import { Latencies } from '@fourtwelve/scenario'
 import { startClusterProcess } from '../servers/cluster-process.ts'
 import { combineCpu, divideCpu, watchCpu } from '../measuring/cpu-time.ts'
 import { hasVault } from '../servers/dev-vault.ts'
-import { Latencies } from '../measuring/latencies.ts'
 import { sendOne, forMs, forRequests, runRound, type Server } from '../measuring/load.ts'
 import { BAO, hasOpenBao, startRealCluster, until, VAULT, versionOf } from '../servers/raft-cluster.ts'
 import { LOOKUP, SERVICE, withNewToken } from '../measuring/requests.ts'
@@ -109,12 +109,12 @@ async function measureRounds(rounds: number, contestants: readonly Contestant[])
   return contestants.map(({ server, way }, at) => {
     const measured = results[at] ?? []
     const latencies = new Latencies()
-    for (const round of measured) latencies.addAll(round.latencies)
+    for (const round of measured) for (const ms of round.latencies.sorted()) latencies.add(ms)
     return {
       server,
       way,
-      p50Ms: latencies.percentile(50),
-      p99Ms: latencies.percentile(99),
+      p50Ms: latencies.value({ kind: 'percentile', percent: 50 }),
+      p99Ms: latencies.value({ kind: 'percentile', percent: 99 }),
       perSecond: median(measured.map(({ perSecond }) => perSecond)),
       activeCpuMicros: combineCpu(
         measured.map(({ cpuMicros }) => cpuMicros),

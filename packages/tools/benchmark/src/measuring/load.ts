@@ -4,11 +4,11 @@
  * shares the machine with the server: a request costs it a quarter of what it costs an HTTP client.
  */
 
+import { Latencies } from '@fourtwelve/scenario'
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { urlToHttpOptions } from 'node:url'
 import { watchCpu, type Process } from './cpu-time.ts'
-import { Latencies } from './latencies.ts'
 import { isStall } from './overload.ts'
 
 export interface Server extends Process {
@@ -57,6 +57,7 @@ export interface Round {
   readonly cpuMicros: number
   readonly maxMs: number
   readonly hasStalled: boolean
+  /** The latencies of the requests, in milliseconds. */
   readonly latencies: Latencies
 }
 
@@ -83,7 +84,7 @@ export async function runRound(
   return {
     perSecond: latencies.count / seconds,
     cpuMicros: (readCpu() ?? 0) / latencies.count,
-    maxMs: latencies.percentile(100) ?? 0,
+    maxMs: latencies.value({ kind: 'max' }),
     hasStalled: hasStalled || isStall(performance.now() - answeredAt),
     latencies,
   }
