@@ -1,4 +1,6 @@
-/** Measures the table first-read with the command of this clone, which has the runner for its scenario. */
+/**
+ * Measures the table `first-read` by running `bench` from this clone, because only the command can run its scenario.
+ */
 
 import type { FirstRead, FirstReadOptions, Forwarding } from '@fourtwelve/benchmark'
 import { newFolder } from '@fourtwelve/benchmark/servers/processes'

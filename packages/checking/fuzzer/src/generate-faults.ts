@@ -123,7 +123,7 @@ function failover(dice: Dice): readonly FileRow[] {
 
 /**
  * Returns steps that kill the active node after `n1` has missed a write. The other standbys are cut off from each
- * other, so that `n1` asks for their votes first. They must refuse.
+ * other, so that they cannot win an election without `n1`. They must still refuse to vote for it.
  */
 function staleCandidate(dice: Dice, standbys: number): readonly FileRow[] {
   const others = standbysOf(standbys).slice(1)

@@ -86,8 +86,8 @@ const writeInPrimary = (dice: Dice, path: string): FileRow => ({
 })
 
 /**
- * Usually inserts steps in which the secondary gets a request with the index of a write that it has not copied yet,
- * and then copies several writes at once. Chance alone creates this situation in less than 1% of the scenarios.
+ * Usually inserts steps in which the secondary gets a request with the index of a write that it has not copied yet, and
+ * then copies several writes at once. The other steps rarely create this situation by chance.
  */
 function withHeldLink(dice: Dice, steps: readonly FileRow[]): readonly FileRow[] {
   if (dice.happens(0.25)) return steps

@@ -1,6 +1,6 @@
 /** Names what `bench --json -- COMMAND` saves for a later comparison. */
 
-/** Only the result of a program has this number, in `program_format`. */
+/** The format number of a program's saved result. It is stored in `program_format`, which no other result has. */
 export const PROGRAM_FORMAT = 1
 
 /** The runs of a program are the jobs of this one client. */

@@ -29,7 +29,7 @@ export function completeRun<Run extends MeasuredRun>(report: Run, source: RunSou
   try {
     return { ...report, simulated: simulateWithRepeats({ ...scenario, expect }, source) }
   } catch (error) {
-    // A simulation can refuse what the live run has accepted: a JWT for its date, or a loop whose jobs take no time.
+    // The live report stands if the simulation refuses the scenario, as for a JWT's date or a loop without duration.
     if (error instanceof GivenError) return report
     throw error
   }

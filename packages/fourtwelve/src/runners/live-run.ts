@@ -53,11 +53,11 @@ export interface LiveRun extends LiveReport {
 
 /** These hooks let the caller run several scenarios side by side, and watch their nodes. */
 export interface LiveHooks {
-  /** The run starts when this has resolved. */
+  /** The run waits for this hook before it starts. */
   readonly beforeStart: (serving: RunningCluster) => Promise<void>
-  /** `isOverloaded` returns whether the machine has failed to keep up with the run so far. */
+  /** Is called when the run starts. `isOverloaded` returns whether the machine has failed to keep up so far. */
   readonly onStart: (cluster: Cluster, isOverloaded: () => boolean) => void
-  /** The check of the history, which blocks this thread, starts when this has resolved. */
+  /** The run waits for this hook before it checks the history, which blocks this thread. */
   readonly beforeCheck: () => Promise<void>
 }
 

@@ -270,7 +270,10 @@ type ArrivalPattern =
       readonly per: Micros
       /** The number of jobs that start together. The overall rate stays the same. */
       readonly burst?: number
-      /** At a constant rate, the jobs are due at these times instead of at even intervals. No key of a file sets it. */
+      /**
+       * For a constant rate, the times at which jobs are due instead of even intervals. A scenario file cannot set
+       * them.
+       */
       readonly dueTimes?: readonly Micros[]
     }
   | { readonly kind: 'closed'; readonly think: Micros }

@@ -77,7 +77,10 @@ export function givenRequests(given: Given, values: Scenario['values'] = {}): re
 /** A write to KV version 2 must wrap the secret's fields in `data`. */
 const isVersionTwo = (path: string): boolean => path.startsWith('secret/data/')
 
-/** The cluster refuses a scenario, as when Vault rejects a request of `given`. The message starts with the place. */
+/**
+ * The error for a scenario that cannot run, as when Vault rejects a request of `given`. Its message starts with the
+ * place in the file.
+ */
 export class GivenError extends Error {
   /** Whether the node has answered that it does not simulate a feature of the write. `cause` has that answer. */
   get needsRealServer(): boolean {

@@ -1,6 +1,7 @@
 /**
- * Finds a closed loop whose jobs take no simulated time. Each of its sessions runs a million jobs a second. The jobs
- * are watched, because the file does not show whether they will wait for a write, a retry or another node.
+ * Finds a closed loop whose jobs take no simulated time, so that each session would run a million jobs a second. This
+ * is checked while the jobs run, because the file does not show whether they will wait for a write, a retry or another
+ * node.
  */
 
 import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
@@ -11,22 +12,22 @@ import { getWrittenName } from '../model/situation.ts'
 import { THINK_MIN } from '../run/clients.ts'
 import { GivenError } from './given-requests.ts'
 
-/** A loop may run this many jobs at a million a second or more. They take a few seconds to simulate. */
+/** The most jobs that a loop may run at a million a second or more. Simulating them takes a few seconds. */
 const INSTANT_JOBS_MAX = 200_000
-/** The pace of a loop is measured over this many jobs without duration, and over several of each session. */
+/** A loop's pace is measured over at least `jobs` jobs, and at least `ofSession` jobs for each of its sessions. */
 const WINDOW = { jobs: 10_000, ofSession: 20 }
 
 const ADVICE = 'Give its `arrival` a `think` time such as 10ms, set `network.client`, or bound it with `flows_max`.'
 
 /**
- * The simulation refuses the scenario, as for rejected `given` data, but a live or a real cluster can run it. `cause`
- * has the message without the scenario's name.
+ * The error for a loop that cannot be simulated, although a live or a real cluster can run it. `cause` has the message
+ * without the scenario's name.
  */
 export class InstantLoopError extends GivenError {}
 
 interface LoopWatch {
   readonly onJob: (job: FinishedJob) => void
-  /** Returns the error for a loop that has too many such jobs, or that will have. */
+  /** Returns the error for a loop that has run too many jobs without duration, or is certain to. */
   readonly findError: () => InstantLoopError | null
 }
 
@@ -42,7 +43,7 @@ function findFirstChange({ duration, faults, steps, given, clients, lag }: Scena
   const hasSpikes = [lag.default, ...lag.links.map((link) => link.lag)].some(
     (model) => model.kind === 'sampled' && model.spikes !== null,
   )
-  // Lag delays only the jobs that follow a write.
+  // A spike of lag can slow a job down only if some job writes.
   if (hasSpikes && clients.some(({ flow }) => flow.some(({ method }) => method !== 'GET'))) return 0
   const faultStep = steps.findIndex(({ kind }) => kind === 'fault')
   const waits = sumBy(steps.slice(0, faultStep), (step) => (step.kind === 'wait' ? step.for : 0))

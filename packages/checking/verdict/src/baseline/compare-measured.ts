@@ -9,8 +9,9 @@ import type { Sample, SavedSample } from '../figures/sample.ts'
 import { listChangeFindings, listEditFindings, skipComparison } from './change-findings.ts'
 
 /**
- * A percentile needs `jobs` in both samples, so that five jobs lie above it. A rise of up to `slackMs` is accepted,
- * because two runs on one server differ by that much. Without enough jobs, only a rise above OUTLIER_MS counts.
+ * The percentiles that are compared. Each needs `jobs` jobs in both samples, so that five lie above it. A rise of up to
+ * `slackMs` is accepted, because two runs on one server differ by that much. Without enough jobs, only a rise above
+ * OUTLIER_MS counts.
  */
 const PERCENTILES = [
   { figure: 'job_time_p50_ms', percent: 50, jobs: 10, slackMs: 2 },
@@ -19,7 +20,7 @@ const PERCENTILES = [
 ] as const
 const OUTLIER_MS = 100
 
-/** Lists the percentiles above the median that so few jobs cannot support. */
+/** Lists the percentiles above the median for which this number of jobs is too small. */
 export const listUnsupportedPercents = (jobs: number): readonly number[] =>
   PERCENTILES.flatMap((one) => (one.percent > 50 && jobs < one.jobs ? one.percent : []))
 
@@ -29,7 +30,7 @@ interface MeasuredOptions {
   readonly edits: readonly string[]
   /** `advice` says how to decide a figure that is undecided. */
   readonly advice: string
-  /** An outlier is ignored too, unless its percentile has enough jobs. One slow start of a process says nothing. */
+  /** Ignores even a rise above OUTLIER_MS if a percentile lacks jobs, because one slow process start can cause it. */
   readonly ignoresOutliers?: true
 }
 
@@ -60,7 +61,7 @@ function compareClient(
   })
 }
 
-/** Compares each client with the one of its name. A figure that the earlier sample lacks is left out. */
+/** Compares each client with the baseline's client of the same name. A figure that the baseline lacks is left out. */
 export function compareMeasured(
   before: Pick<Side<SavedSample>, 'origin' | 'samples'>,
   after: Pick<Side, 'origin' | 'samples'>,
@@ -90,7 +91,7 @@ export function compareMeasured(
     const lacking = PERCENTILES.filter(({ figure }) => !own.some((change) => change.figure === figure))
     const needs = joinWords(lacking.map(({ figure, jobs }) => `${jobs} for the ${FIGURES[figure].flag}`))
     const text = `${client} has too few jobs: both runs need ${needs}.`
-    // Nothing is known about the times without the median, and a tolerance asks for its figure.
+    // A percentile without enough jobs leaves the result open only if it is the median, or has its own tolerance.
     const isNeeded = lacking.some(
       ({ figure }) => figure === 'job_time_p50_ms' || Number.isFinite(tolerances.byFigure[figure]),
     )

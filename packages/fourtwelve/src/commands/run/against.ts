@@ -53,7 +53,7 @@ interface LoadedFile extends TwinSource {
 }
 
 interface CheckedFile {
-  /** `command` repeats the real run. */
+  /** The command that repeats the real run. */
   readonly command: string
   readonly simulated: RunReport
   readonly run: PreparedRun
@@ -181,7 +181,9 @@ async function simulateTwin(source: TwinSource, { server }: Connection): Promise
   return { ...twin, simulated, lagErrors: checkCoverage(source.scenario) }
 }
 
-/** A closed loop whose jobs take no simulated time gets a network, which the real run ignores. */
+/**
+ * Simulates the file. If its closed loop would take no simulated time, a network delay is added to the simulation only.
+ */
 async function simulateWithinRate(source: TwinSource, connection: Connection): Promise<SimulatedTwin> {
   try {
     return await simulateTwin(source, connection)

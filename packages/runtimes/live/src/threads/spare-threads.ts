@@ -11,7 +11,7 @@ export interface Thread {
   readonly worker: Worker
   /** `entry` is the URL of the thread's entry file. */
   readonly entry: string
-  /** The thread has last run the node with this ID. */
+  /** The ID of the node that the thread has run last. */
   readonly node?: string | undefined
 }
 
