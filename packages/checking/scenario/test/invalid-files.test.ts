@@ -88,7 +88,8 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
     'server: { switches: { invalid_indx: 412 } }',
     'f.yaml:6:23: server.switches: unknown key "invalid_indx" (did you mean "invalid_index"?)',
   ],
-  ['server: { version: 1.18 }', 'f.yaml:6:20: server.version: must be text, not 1.18: add quotes'],
+  ['server: { "version": 1.1 }', 'f.yaml:6:22: server.version: must be text, not 1.1: add quotes'],
+  ['version: 1.10', 'f.yaml:6:10: version: must be 1, not "1.10": the version of the servers is `server.version`'],
   [
     'server: { replication: { allow_forwarding_via_token: new } }',
     'f.yaml:6:54: server.replication.allow_forwarding_via_token: must be "" or new_token, not "new"',

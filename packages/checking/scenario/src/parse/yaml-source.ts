@@ -41,7 +41,8 @@ interface SyntaxProblem {
 
 type ReadYaml = Source | { readonly problems: readonly SyntaxProblem[] }
 
-export function readYaml(text: string): ReadYaml {
+/** `at` is the path that the text's value has in its file, as with `--set`. */
+export function readYaml(text: string, at: string = ''): ReadYaml {
   if (text.length > TEXT_LENGTH_MAX) {
     return {
       problems: [
@@ -65,14 +66,14 @@ export function readYaml(text: string): ReadYaml {
     return { problems: [problemAt(offset, 'second document in one file: use a file for each')] }
   }
   const plain = new PlainReader(targets)
-  const value = plain.read(document.contents)
+  const value = plain.read(document.contents, at)
   if (plain.errors.length > 0) {
     return {
       problems: plain.errors.slice(0, SYNTAX_ERRORS_MAX).map((error) => problemAt(error.offset, error.message)),
     }
   }
   const warnings = [...plain.idleMerges].slice(0, SYNTAX_ERRORS_MAX).map((offset) => problemAt(offset, IDLE_MERGE))
-  return { value, warnings, locate: (path, at) => locate(lines, document, plain, path, at) }
+  return { value, warnings, locate: (path, part) => locate(lines, document, plain, path, part) }
 }
 
 function listSyntaxProblems(text: string, lines: readonly number[], document: Document): readonly SyntaxProblem[] {
@@ -128,6 +129,24 @@ function firstPerLine(problems: readonly SyntaxProblem[]): readonly SyntaxProble
 
 const IDLE_MERGE = '`<<` merges only mappings, so it is an ordinary key here: write `<<: *name`, or quote it'
 
+/** The paths of the server's version, in a configuration of `serve` and in a scenario. */
+const VERSION_PATHS: ReadonlySet<string | null> = new Set(['version', 'server.version'])
+
+/** Returns the path of a key if it can lead to a version, and otherwise null. */
+const enter = (at: string | null, key: string): string | null =>
+  at === '' ? key : at === 'server' ? `${at}.${key}` : null
+
+/**
+ * Returns a version such as 1.10 as it is written, because YAML reads it as the number 1.1. A program that wrote JSON
+ * has lost that zero already, so such a number stays a number, and is refused. `1.0` is the format of a scenario.
+ */
+function readVersion(node: unknown, key: unknown): string | null {
+  if (!isScalar(node) || typeof node.value !== 'number' || node.value === 1) return null
+  const { source = '' } = node
+  const mayBeGenerated = isScalar(key) && key.type === 'QUOTE_DOUBLE' && source === String(node.value)
+  return /^\d+\.\d+$/.test(source) && !mayBeGenerated ? source : null
+}
+
 /** Converts YAML nodes to JSON. */
 class PlainReader {
   readonly errors: Mistake[] = []
@@ -145,20 +164,21 @@ class PlainReader {
     this.targets = targets
   }
 
-  read(node: unknown): JsonValue {
+  read(node: unknown, at: string | null = null, key?: unknown): JsonValue {
     if (this.errors.length > SYNTAX_ERRORS_MAX) return null
-    if (isAlias(node)) return this.readAlias(node)
-    if (isMap(node)) return this.readMap(node)
+    if (isAlias(node)) return this.readAlias(node, at)
+    if (isMap(node)) return this.readMap(node, at)
     if (isSeq(node)) return node.items.map((item) => this.read(item))
-    return node === null ? null : this.readScalar(node)
+    if (node === null) return null
+    return (VERSION_PATHS.has(at) ? readVersion(node, key) : null) ?? this.readScalar(node)
   }
 
-  private readAlias(alias: Alias): JsonValue {
+  private readAlias(alias: Alias, at: string | null): JsonValue {
     if (!this.targets.has(alias)) return this.fail(alias, `no anchor &${alias.source} before this alias`)
-    return this.read(this.targets.get(alias))
+    return this.read(this.targets.get(alias), at)
   }
 
-  private readMap(map: YAMLMap): JsonValue {
+  private readMap(map: YAMLMap, at: string | null): JsonValue {
     const rows = new Map<string, JsonValue>()
     const pairs = new Map<string, { readonly key: unknown; readonly value: unknown }>()
     this.rows.set(map, pairs)
@@ -174,7 +194,7 @@ class PlainReader {
       else if (hasStraySpace(key, text)) this.fail(key, 'no-break space at a key: replace it with an ordinary one')
       else if (rows.has(text)) this.fail(key, `duplicate key "${text}"`)
       else if (text === '__proto__') this.fail(key, 'the key "__proto__" is not allowed')
-      else rows.set(text, this.read(value))
+      else rows.set(text, this.read(value, enter(at, text), key))
     }
     return Object.fromEntries(rows)
   }
