@@ -1,6 +1,6 @@
 /** `--dialect` and the key `dialect`: settings, configuration files, data directories and texts. */
 
-import { DIALECTS } from '@fourtwelve/protocol'
+import { DEFAULT_SERVER_CONFIGS, fitServerToVersion } from '@fourtwelve/protocol'
 import { PLAIN } from '@fourtwelve/text'
 import { startCluster } from 'fourtwelve'
 import { readFileSync } from 'node:fs'
@@ -155,11 +155,19 @@ test("exec's summary names the status and the variable of the dialect", () => {
     unjudged: 0,
     unchecked: 0,
   }
-  expect(summarizeRequests(none, true, [], DIALECTS.openbao)).toEqual([
+  expect(summarizeRequests(none, true, [], DEFAULT_SERVER_CONFIGS.openbao)).toEqual([
     'fourtwelve: error: no request got a 429, which --require-412 demands.',
     'hint: the command must send requests other than sys/health to BAO_ADDR',
     'fourtwelve: 0 requests, 0 got a 429, 0 stale reads',
   ])
+  const findHint = (dialect: 'vault' | 'openbao', version: string) => {
+    const config = fitServerToVersion({ ...DEFAULT_SERVER_CONFIGS[dialect], version }, [])
+    return summarizeRequests({ ...none, requests: 2 }, true, [], config)[1]
+  }
+  expect(findHint('vault', '1.10')).toContain('read with a token right after it creates it')
+  expect(findHint('vault', '1.9')).toMatch(/Vault 1.9 returns no 412 for a new token: send the X-Vault-Index/)
+  expect(findHint('vault', '1.6')).toContain('Vault 1.6 never returns a 412 for lag')
+  expect(findHint('openbao', '2.6')).toContain('never returns a 429 for lag: set `version` to 2.7')
 })
 
 test('a data directory and a history remember their dialect', async () => {

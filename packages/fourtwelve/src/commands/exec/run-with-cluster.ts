@@ -88,7 +88,7 @@ export function runWithCluster(
       const listed = code === EXIT.pass ? [] : listAffectedRequests(tally.listAffected(), tally.listUnchecked(), width)
       const summary = isUntested
         ? NO_REQUEST
-        : summarizeRequests(counts, requires412, missingFlags, dialect, listed.length > 0)
+        : summarizeRequests(counts, requires412, missingFlags, plan.served.config, listed.length > 0)
       const lines = [...listed, ...summary.flatMap((line) => wrapText(line, width))]
       io.stderr.write(`${lines.join('\n')}\n`)
       if (isUntested) return EXIT.inconclusive
