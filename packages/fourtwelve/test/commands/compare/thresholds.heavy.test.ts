@@ -29,6 +29,17 @@ test('the short advice says why safe jobs need a change, and run passes with tha
   expect((await runJson(text, '--mitigation', /Recommended: (\S+)/.exec(out)[1])).code).toBe(0)
 })
 
+test('the tables mark each safe row that misses a threshold', async () => {
+  const text = writeFile("job_time: ['p(95)<100ms']")
+  const out = await compare(text, ...ONLY)
+  expect(out).toMatch(/! none .*! = safe, but misses a threshold/)
+  expect(out).toContain('! new-token-forwarding')
+  expect(out).toContain('✓ active-only')
+  const markdown = await compare(text, ...ONLY, '--markdown')
+  expect(markdown).toContain('| new-token-forwarding (misses a threshold) |')
+  expect(markdown).toContain('| active-only |')
+})
+
 test('a threshold that no row meets stands beside the recommendation', async () => {
   expect(await compare(writeFile("jobs: ['count<5']"), ...ONLY)).toContain(
     "Misses a threshold, but the best here: no change But The jobs still miss the file's jobs count<5 (got 20).",

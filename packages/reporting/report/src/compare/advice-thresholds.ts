@@ -2,17 +2,38 @@
 
 import {
   isBaseline,
+  jobTime,
   missesThreshold,
   type ComparedMitigation,
   type Recommendation,
   type Workload,
 } from '@fourtwelve/comparison'
+import { isUpperLimit } from '@fourtwelve/scenario'
 import { joinWords } from '@fourtwelve/text'
 import { formatCondition } from '@fourtwelve/verdict'
 import type { ComparisonReport } from './comparison-report.ts'
 
 export const listMissedThresholds = ({ inRun }: ComparedMitigation): readonly string[] =>
   inRun?.missed.map(({ text }) => text) ?? []
+
+/**
+ * Returns whether a row is known to miss a threshold. `run` judges only the rows that the advice names. For the others,
+ * the sample of the comparison shows only whether a percentile of the job time is too high.
+ */
+export const showsMiss = (result: ComparedMitigation, { expect }: Workload): boolean =>
+  result.inRun === undefined
+    ? expect.thresholds.some((threshold) => {
+        const { metric, aggregate, limit } = threshold
+        if (metric.name !== 'job_time' || metric.client !== null || aggregate.kind !== 'percentile') return false
+        return isUpperLimit(threshold) && (jobTime(result.totals, aggregate.percent) ?? 0) > limit
+      })
+    : missesThreshold(result)
+
+/** Returns whether a row without failed or stale jobs may miss a threshold that was not checked for it. */
+export const mayMiss = ({ inRun }: ComparedMitigation, { expect }: Workload): boolean =>
+  inRun === undefined
+    ? expect.thresholds.some(({ metric }) => !metric.name.endsWith('_jobs'))
+    : inRun.unchecked.length > 0
 
 const describeMisses = ({ inRun }: ComparedMitigation, workload: Workload): string =>
   joinWords(

@@ -13,7 +13,6 @@ import {
   isBaseline,
   isForHaproxy,
   judge,
-  missesThreshold,
   outdatedShare,
   parseMitigation,
   WORKLOADS,
@@ -46,6 +45,7 @@ import { listOmittedWaits, listOverloads } from './load-text.ts'
 import { ownClientTable } from './own-clients.ts'
 import { formatCounterexample } from './counterexample.ts'
 import { explainQuestionMarks, listRowReasons } from './row-reasons.ts'
+import { mayMiss, showsMiss } from './advice-thresholds.ts'
 import { STALLS_REMARK } from './advice-warnings.ts'
 import { formatResult } from '../result-text.ts'
 
@@ -103,7 +103,8 @@ function writeShortTable(
   // The load is shown where the user weighs chosen rows against each other, and where it affects the recommendation.
   const showsLoad = view.rows === 'named' || results.some((result) => estimateBusy(result, report.scenario) > BUSY_MAX)
   const formatCell = (share: number): string => (share === 0 ? '0' : formatShare(share))
-  const statuses = results.map((result) => judgeStatus(result, report))
+  const safe = results.filter((result) => judgeStatus(result, report) === 'pass')
+  const missing = safe.filter((result) => showsMiss(result, report.scenario))
   const rows = results.map((result) => {
     const row = comparisonRow(result, report)
     const { parts, job_time_ms: time } = row
@@ -123,12 +124,18 @@ function writeShortTable(
   // the status marks are left out.
   if (lines.length !== rows.length + 1) return lines
   const marked = lines.map((line, at) => {
-    const status = statuses[at - 1]
-    return status === undefined ? line : formatMark(status, style) + line.slice(1)
+    const result = results[at - 1]
+    if (result === undefined) return line
+    const mark = missing.includes(result) ? style.yellow('!') : formatMark(judgeStatus(result, report), style)
+    return mark + line.slice(1)
   })
-  const hasMiss = report.results.some((result) => missesThreshold(result) && judgeStatus(result, report) === 'pass')
+  const isOpen = safe.some((result) => !missing.includes(result) && mayMiss(result, report.scenario))
+  const meanings = [
+    ...(missing.length > 0 ? ['! = safe, but misses a threshold'] : []),
+    ...(isOpen ? ['✓ = safe, but may miss a threshold'] : []),
+  ]
   const legends = [
-    hasMiss ? "(✓ = safe, but the row may still miss the file's thresholds)" : '',
+    meanings.length === 0 ? '' : `(${meanings.join('; ')})`,
     explainQuestionMarks(results, report.scenario),
   ]
   return [...marked, ...legends.flatMap((legend) => wrap(legend, style)).map(style.dim)]

@@ -4,6 +4,7 @@
 
 import { findObstacle, isBaseline, type ComparedMitigation, type Snippet } from '@fourtwelve/comparison'
 import { JOB_TERMS } from '@fourtwelve/text'
+import { showsMiss } from './advice-thresholds.ts'
 import { CLIENT_COLUMNS, clientCells } from './client-lines.ts'
 import { listMainResults, writeAdvice } from './comparison-advice.ts'
 import { listFigures, writeLegend, type Figure } from './comparison-columns.ts'
@@ -86,7 +87,10 @@ export function formatCells(
   result: ComparedMitigation,
   figures: readonly Figure[],
 ): readonly string[] {
-  const row = { ...comparisonRow(result, report), mitigation: nameRow(report, result) }
+  const figured = comparisonRow(result, report)
+  // A row with failed or stale jobs cannot be taken for a pass.
+  const miss = figured.wrong_share === 0 && showsMiss(result, report.scenario) ? ' (misses a threshold)' : ''
+  const row = { ...figured, mitigation: nameRow(report, result) + miss }
   return figures.map(({ text }) => text(row))
 }
 
