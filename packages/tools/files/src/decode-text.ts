@@ -36,7 +36,3 @@ function findInvalidLine(bytes: Uint8Array): number {
   }
   return (decodeStart(valid) ?? '').split('\n').length
 }
-
-/** Returns the error for a text in which a decoder has replaced invalid bytes. The error names the first such line. */
-export const describeInvalidBytes = (text: string): string =>
-  `line ${text.slice(0, text.indexOf('\uFFFD')).split('\n').length} ${INVALID_BYTES}`

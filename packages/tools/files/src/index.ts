@@ -1,7 +1,7 @@
 /** Reads the user's files, and creates directories. */
 
 export { findAuditEntries } from './audit-entries.ts'
-export { decodeLossily, describeInvalidBytes } from './decode-text.ts'
+export { decodeLossily, decodeText } from './decode-text.ts'
 export { createDir, dirError, openUnnamedFile, removeOnExit } from './directories.ts'
 export { followLinks, replaceFile } from './replace-file.ts'
 export { describeFileKind, explainMistake, explainMistakeIn, recognizeText, type FileKind } from './file-kind.ts'

@@ -55,13 +55,14 @@ export async function peek<Piece extends { readonly length: number }>(
 
 /**
  * Unpacks gzip, and decodes UTF-8 or UTF-16. Invalid bytes become U+FFFD, because a log may contain any bytes. `reader`
- * is the command that an error names. Throws UserError.
+ * is the command that an error names, and `onBytes` gets the unpacked bytes. Throws UserError.
  */
 export async function* decodeChunks(
   name: string,
   chunks: Chunks,
   warn: (text: string) => void,
   reader: string = 'import',
+  onBytes?: (bytes: Uint8Array) => void,
 ): AsyncIterable<string> {
   const packed = await peek(chunks, MAGIC_BYTES)
   const magic = Buffer.concat(packed.head)
@@ -73,7 +74,10 @@ export async function* decodeChunks(
   }
   const { head, all } = isGzip(magic) ? await peek(gunzip(name, packed.all, warn), MAGIC_BYTES) : packed
   const decoder = createDecoder(Buffer.concat(head))
-  for await (const chunk of all) yield decoder.decode(chunk, { stream: true })
+  for await (const chunk of all) {
+    onBytes?.(chunk)
+    yield decoder.decode(chunk, { stream: true })
+  }
 }
 
 /** Unpacks gzip. If the file is cut off or damaged, this yields the data before that point. */

@@ -3,9 +3,9 @@
 import { AccessLogCounter, type AccessLog } from '@fourtwelve/explain'
 import {
   decodeChunks,
+  decodeText,
   describeExcess,
   describeFileKind,
-  describeInvalidBytes,
   forEachLine,
   INPUT_BYTES_MAX,
   peek,
@@ -69,7 +69,11 @@ export async function readInputs(
   let skippedLines = 0
   const counter = new AccessLogCounter()
   for (const { name, chunks } of inputs) {
-    const { head, all } = await peek(decodeChunks(name, chunks, warn), HEAD_LENGTH)
+    // A file that is read as a whole is decoded again, because only its bytes show whether a U+FFFD is valid.
+    const bytes: Uint8Array[] = []
+    let keepsBytes = true
+    const keep = (chunk: Uint8Array): void => void (keepsBytes && bytes.push(Buffer.from(chunk)))
+    const { head, all } = await peek(decodeChunks(name, chunks, warn, 'import', keep), HEAD_LENGTH)
     const start = head.join('')
     const isEmpty = start.length < HEAD_LENGTH && start.trim() === ''
     // An unrecognized file is tried as an audit log, because its entries may come after many other lines, as in the
@@ -78,6 +82,7 @@ export async function readInputs(
       ? 'empty'
       : (recognizeText(start) ??
         (SETTING_IN_JSON.test(start) ? 'server-config' : isAccessLog(start) ? 'access-log' : 'audit-log'))
+    keepsBytes = kind === 'server-config' || kind === 'probe'
     // A node is identified by both file and host, because some log shippers put the same host on the entries of all
     // nodes.
     const add = (entry: JsonObject, host: string = ''): boolean =>
@@ -85,10 +90,10 @@ export async function readInputs(
     const reader = new AuditReader(name, add, warn)
     if (kind === 'audit-log') await readLog(name, all, reader)
     else if (kind === 'access-log') await readAccessLog(all, counter, reader)
-    else if (kind === 'server-config') configs.push({ path: name, text: await readWhole(name, all) })
+    else if (kind === 'server-config') configs.push({ path: name, text: await readWhole(name, all, bytes) })
     else if (kind === 'probe') {
       if (probe !== null) throw new UserError(`${name} is the result of a second probe: pass only one`)
-      const read = readProbeResult(await readWhole(name, all))
+      const read = readProbeResult(await readWhole(name, all, bytes))
       if ('error' in read) throw new UserError(`${name} ${read.error}`)
       probe = { ...read.result, lag: read.result.rough_lag ?? read.result.lag }
     }
@@ -129,14 +134,16 @@ const IF_CLUSTER =
   'If another file or a variable already turns on high availability, add that setting to the files that you import. ' +
   'To simulate a cluster that you plan, leave the configuration out.'
 
-async function readWhole(name: string, texts: AsyncIterable<string>): Promise<string> {
-  let whole = ''
+/** `bytes` grows while `texts` is read. */
+async function readWhole(name: string, texts: AsyncIterable<string>, bytes: readonly Uint8Array[]): Promise<string> {
+  let length = 0
   for await (const text of texts) {
-    whole += text
-    if (whole.length > INPUT_BYTES_MAX) throw new UserError(`${name} ${describeExcess(INPUT_BYTES_MAX)}`)
+    length += text.length
+    if (length > INPUT_BYTES_MAX) throw new UserError(`${name} ${describeExcess(INPUT_BYTES_MAX)}`)
   }
-  if (whole.includes('\uFFFD')) throw new UserError(`${name} cannot be read: ${describeInvalidBytes(whole)}`)
-  return whole
+  const read = decodeText(Buffer.concat(bytes))
+  if ('error' in read) throw new UserError(`${name} cannot be read: ${read.error}`)
+  return read.text
 }
 
 const NONE_OF_THE_FILES = `is none of the files that import reads:

@@ -81,6 +81,13 @@ test('invalid bytes are replaced in a log, but are an error in a configuration',
   })
 })
 
+test('a configuration may contain U+FFFD', async () => {
+  const { code, err } = await command(['import', 'vault.hcl'], {
+    files: { 'vault.hcl': `${files['vault.hcl']}\n# \uFFFD\n` },
+  })
+  expect(code, err).toBe(0)
+})
+
 test('the stale reads of the log are in the text, the JSON and the scenario with their hand-over', async () => {
   const [writer, reader] = [makeToken('rotator'), makeToken('deployer')]
   const input = drawTimes(makeRandom(1), 20, 2000)
