@@ -234,6 +234,18 @@ rejected     ci: 404 not simulated: sys/pprof (2 requests)
     expect(xml).toContain('<testsuite name="bad.yaml" tests="1" failures="0" errors="1"')
   })
 
+  it.each([
+    ['given: { users: { ci: { password:hunter2 } } }', [], 'a.yaml:1:'],
+    ['given: { users: { ci: { password: hunter2 ] } }', [], 'a.yaml:1:'],
+    ['given: { users: { ci: { password: *hunter2 } } }', [], 'a.yaml:1:'],
+    [PASSES, ['--set', 'given.users.ci=hunter2'], '--set given.users.ci: '],
+  ])('keeps a password in an invalid file out of JUnit and Markdown (%#)', async (text, flags, place) => {
+    const words = ['run', 'a.yaml', ...flags, '--markdown', '--junit', 'a.xml']
+    const { code, out, files: written } = await command(words, { files: { 'a.yaml': text } })
+    expect([code, written.get('a.xml')]).toEqual([4, expect.stringContaining(place)])
+    expect(out + written.get('a.xml')).not.toContain('hunter2')
+  })
+
   it('adds the file to the names of JUnit suites that would be equal', async () => {
     const twins = { 'a/s.yaml': PASSES, 'b/s.yaml': PASSES }
     const { files: written } = await command(['run', ...Object.keys(twins), '--junit', 'report.xml'], { files: twins })

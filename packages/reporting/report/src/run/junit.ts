@@ -8,6 +8,7 @@ import type { Result } from '@fourtwelve/checker'
 import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import type { ConditionResult } from '@fourtwelve/scenario'
 import { escapeXml } from '../escape.ts'
+import { findProblemPlace } from '../published-problem.ts'
 import { explainVerdict } from '../result-text.ts'
 import {
   describeMissedLimit,
@@ -90,7 +91,9 @@ function suiteOf(suite: JunitSuite): Suite {
   if (suite.kind === 'cases')
     return { ...suite, seconds: suite.seconds ?? sumBy(suite.cases, ({ seconds }) => seconds), hint: '' }
   if (suite.kind === 'not-run') {
-    const cases: Case[] = [{ name: 'the scenario can be run', outcome: 'error', seconds: 0, message: suite.why }]
+    const place = findProblemPlace(suite.why)
+    const message = place === null ? suite.why : `${place}: the scenario is not valid. Standard error has the reason.`
+    const cases: Case[] = [{ name: 'the scenario can be run', outcome: 'error', seconds: 0, message }]
     return { name: suite.file, seconds: 0, cases, hint: '' }
   }
   const { report, repro } = suite
