@@ -8,6 +8,7 @@ import { pipeline } from 'node:stream/promises'
 import { expect, test } from 'vitest'
 import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { logIn, makeToken, send } from '../../packages/tools/importer/test/made-up-log.ts'
+import { dropProgress } from '../kit/progress.ts'
 import { extendTimeout } from '../kit/timeouts.ts'
 
 const BYTES = 1e9
@@ -40,7 +41,7 @@ test('a log of 1 GB, with 500 roles and a new path for each job', { timeout: ext
     pipeline(Readable.from(writeLog()), child.stdin),
     once(child, 'close'),
   ])
-  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(err) as NodeJS.ResourceUsage
+  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(dropProgress(err)) as NodeJS.ResourceUsage
   const [seconds, megabytes] = [(userCPUTime + systemCPUTime) / 1e6, (maxRSS * 1024) / 1e6]
   process.stderr.write(`${jobs} jobs in ${seconds.toFixed(1)} s of CPU time and ${Math.round(megabytes)} MB\n`)
   expect(JSON.parse(out)).toMatchObject({ log: { jobs, requests: 3 * jobs } })

@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { inject } from 'vitest'
+import { dropProgress } from '../../../test/kit/progress.ts'
 
 /** This entry point first compares all sources with the bundle, which the global setup has already done. */
 export const CLONE_BIN: string = fileURLToPath(new URL('../bin/fourtwelve.js', import.meta.url))
@@ -22,5 +23,5 @@ export const startIn =
   (cwd: string, input = '') =>
   (...argv: readonly string[]): EndedProcess => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, ...argv], { cwd, input, encoding: 'utf8' })
-    return { code: status, out: stdout, err: stderr }
+    return { code: status, out: stdout, err: dropProgress(stderr) }
   }

@@ -31,6 +31,7 @@ import {
 } from './variants.ts'
 
 const COUNT = { aggregate: { kind: 'count' } } as const
+const AT_OTHER_LAGS = 'at other lags'
 
 export function addRepeats<Run extends MeasuredRun>(report: Run, file: RepeatedFile): Run {
   const repeated = { ...report, ...repeatRun(report, file) }
@@ -47,7 +48,7 @@ function repeatWithLinks(report: MeasuredRun, file: RepeatedFile): LinkRepeat | 
   if (settings.length === 0) return undefined
   const variant = { set: addSettings(file.set, settings), seed: report.seed }
   const scenario = file.load(variant)
-  const result = simulateVariant(scenario, report.events)
+  const result = simulateVariant(scenario, report.events, file.watch?.('with lag between its clusters'))
   if (scenario === null || result === null) return undefined
   const first = measureVariant(scenario, result)
   const isHarmful = hasHarm({ ...first, ...repeatRun(first, { ...file, set: variant.set }) })
@@ -63,7 +64,10 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
   if (isDecided || run.measurements.counts().operations === 0) return {}
   const isMissed = listMissed(report).length > 0
   if (isMissed && isMissedAtAllLags(report, file)) return {}
-  const checked = open === null ? undefined : judgeCountDoubt(scenario, checkRange(scenario, events, open))
+  const checked =
+    open === null
+      ? undefined
+      : judgeCountDoubt(scenario, checkRange(scenario, events, open, file.watch?.(AT_OTHER_LAGS)))
   const trial = (checked?.failure ?? checked?.doubt)?.trial
   const repro = trial === undefined ? null : file.writeCommand(createVariant(scenario, file.set, trial))
   const range = checked && { ...checked, repro }
@@ -71,7 +75,9 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
   const unmet = repeatConditions(report, file)
   const tried = { range, unmet: unmet.length === 0 ? undefined : unmet }
   if (unmet.some(({ outcome, kind }) => outcome === 'harm' && kind !== 'outage')) return tried
-  const unlucky = hasUnluckyJobs(scenario) ? tryUnluckyJobs(scenario, run.measurements, events) : undefined
+  const unlucky = hasUnluckyJobs(scenario)
+    ? tryUnluckyJobs(scenario, run.measurements, events, file.watch?.('with unlucky jobs'))
+    : undefined
   if (unlucky?.harm != null) return { ...tried, unlucky }
   const hasLimits = listJobLimits(scenario).length > 0
   const isAwaiting = scenario.expect.mustHappen.some(
@@ -89,14 +95,17 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
     one.kind !== 'outage' &&
     (!one.hasMetLimits || (isRoutingOpen && ['spike', 'trace'].includes(one.kind)))
   const duration = scenario.duration ?? 0
+  const forDoubts = findTimeForDoubts(report, doubts)
   const needed = [
     ...[...(isRangeOpen ? [range.needed] : []), ...unmet.filter(isOpen).map((one) => one.needed ?? 0)].filter(
       (time) => time > duration || mayEndEarly(scenario),
     ),
-    ...[findTimeForDoubts(report, doubts)].filter((time) => time > duration),
+    ...[forDoubts].filter((time) => time > duration),
   ]
+  // A file whose periods are alike has no other condition that needs time.
+  const times = { full: Math.max(0, ...needed), ifClear: unmet.find(isOpen)?.roundToPeriods?.(forDoubts) ?? Infinity }
   const isSettled = needed.length === 0 && !isRangeOpen && !isRoutingOpen
-  return { ...tried, unlucky, longer: isSettled ? undefined : runLonger(report, Math.max(0, ...needed), doubts, file) }
+  return { ...tried, unlucky, longer: isSettled ? undefined : runLonger(report, times, doubts, file) }
 }
 
 /** The jobs have their own repeats for a range under `lag`, so those of the steps do not judge them. */
@@ -108,7 +117,7 @@ function isMissedAtAllLags(report: MeasuredRun, file: RepeatedFile): boolean {
   const { scenario, events } = report
   const trials = listLagTrials(scenario)
   const results = [trials.at(-1) ?? trials[0], trials[0]].map((trial) =>
-    simulateVariant(file.load(createVariant(scenario, file.set, trial)), events),
+    simulateVariant(file.load(createVariant(scenario, file.set, trial)), events, file.watch?.(AT_OTHER_LAGS)),
   )
   return listMissed(report).some(({ metric, aggregate, comparator, limit }) =>
     results.every(
@@ -133,6 +142,7 @@ function repeatConditions({ scenario, run, events }: MeasuredRun, file: Repeated
     firstEvents: events,
     scenario,
     written: file.readWritten(),
+    onProgress: file.watch?.('with the lags and faults that it has missed'),
     load: (repeat: Repeat) => file.load(vary(repeat)),
     findHarm: (condition: UnmetCondition, result: RepeatResult) => findConditionHarm(scenario, condition, result),
   }

@@ -6,11 +6,14 @@ import { constantLag } from '@fourtwelve/runtime-contract'
 import {
   getWrittenName,
   isWithinLimit,
+  listJobLimits,
   type ClientLoad,
+  type Measurements,
   type Scenario,
   type Setting,
   type Threshold,
 } from '@fourtwelve/scenario'
+import { areLimitsClear, canBeClear } from './clear-limits.ts'
 import { findMissedLimitHarm, findRepeatHarm } from './harm.ts'
 import type { LongerRun, MeasuredRun } from './run-report.ts'
 import { routeClient } from './unlucky/routes.ts'
@@ -22,6 +25,9 @@ import { addSettings, limitEvents, simulateVariant, type RepeatedFile } from './
  * share, so a run with `enough` jobs only needs to allow `fewest`.
  */
 const DECIDING_JOBS = { allowed: 20, fewest: 5, enough: 2_000 }
+
+/** A shorter run is tried first only if it takes at most this share of the time, because it may not be enough. */
+const SHORTER_SHARE_MAX = 0.5
 
 const COUNT = { kind: 'count' } as const
 
@@ -72,13 +78,45 @@ function raiseFlowsMax(scenario: Scenario, duration: number, scale: number): rea
   return [...jobs].map(([name, max]) => [`clients.${name}.flows_max`, String(max)])
 }
 
-/** With `doubts`, the run also has the routing that a real load balancer can give its clients. */
+/** A run of the time `ifClear` takes the place of the `full` one, unless it comes close to a limit. */
 export function runLonger(
+  report: MeasuredRun,
+  { full, ifClear }: { readonly full: number; readonly ifClear: number },
+  doubts: readonly Doubt[],
+  file: RepeatedFile,
+): LongerRun {
+  const { scenario, evaluation } = report
+  const mayBeEnough =
+    ifClear > (scenario.duration ?? 0) &&
+    ifClear <= SHORTER_SHARE_MAX * full &&
+    listJobLimits(scenario).every(canBeClear) &&
+    evaluation.mustHappen.every(({ holds }) => holds)
+  const shorter = mayBeEnough ? simulateLonger(report, ifClear, doubts, file) : null
+  return (shorter?.isClear === true ? shorter : simulateLonger(report, full, doubts, file)).judge()
+}
+
+interface SimulatedLonger {
+  readonly isClear: boolean
+  /** Harm takes further simulations to judge. */
+  readonly judge: () => LongerRun
+}
+
+/**
+ * Returns whether a run may have harm that comes from its length alone, as when a token expires or a queue grows. If
+ * nodes answer at once, and refuse requests only because they are behind, there is no such harm.
+ */
+function mayHaveAged({ serviceTime }: Scenario, measurements: Measurements): boolean {
+  const { requests, ok, http_412: behind, wrong_jobs: wrong } = measurements.counts()
+  return requests > ok + behind || wrong > 0 || Object.values(serviceTime).some((time) => time > 0)
+}
+
+/** With `doubts`, the run also has the routing that a real load balancer can give its clients. */
+function simulateLonger(
   { scenario, run, events }: MeasuredRun,
   needed: number,
   doubts: readonly Doubt[],
   file: RepeatedFile,
-): LongerRun {
+): SimulatedLonger {
   const first = scenario.duration ?? 0
   const duration = micros(needed > first ? Math.ceil(needed / MICROS_PER_SECOND) * MICROS_PER_SECOND : first)
   const scale = first === 0 ? 1 : duration / first
@@ -106,23 +144,34 @@ export function runLonger(
   ]
   const isPossible = !mayEndEarly(scenario) || moreJobs.length > 0 || (scale === 1 && routing.length > 0)
   const longer = isPossible && events * scale <= limitEvents(events) ? move(file.load(variant)) : null
-  const result = simulateVariant(longer, events)
+  const result = simulateVariant(longer, events, file.watch?.('as a longer run', duration))
   const undecided = { duration, routing, happened: [], harm: null, repro: null }
-  if (longer === null || result === null) return { ...undecided, outcome: 'skipped' }
+  if (longer === null || result === null) return { isClear: false, judge: () => ({ ...undecided, outcome: 'skipped' }) }
   const share = moreJobs.length === 0 ? scale : result.measurements.counts().jobs / run.measurements.counts().jobs
   const harm = findRepeatHarm(scenario, result) ?? findMissedLimitHarm(scenario, result.measurements, share)
+  const isClear = areLimitsClear(scenario, result.measurements, share)
   if (harm === null) {
     const held = scenario.expect.mustHappen.filter(({ metric, comparator, limit }) =>
       isWithinLimit(result.measurements.valueOfWhole(metric, COUNT), comparator, limit),
     )
-    return { ...undecided, outcome: 'ran', happened: held.map(({ text }) => text) }
+    return { isClear, judge: () => ({ ...undecided, outcome: 'ran', happened: held.map(({ text }) => text) }) }
   }
   const hasCalmHarm = (one: Scenario): boolean => {
-    const calm = simulateVariant({ ...one, faults: [], lag: { default: constantLag(micros(0)), links: [] } }, events)
+    const calm = simulateVariant(
+      { ...one, faults: [], lag: { default: constantLag(micros(0)), links: [] } },
+      events,
+      file.watch?.('without lag or faults', one.duration ?? 0),
+    )
     const limits = calm && findMissedLimitHarm(scenario, calm.measurements, one === scenario ? 1 : share)
     return calm !== null && (findRepeatHarm(scenario, calm) !== null || (doubts.length > 0 && limits !== null))
   }
-  if (hasCalmHarm(longer) && !hasCalmHarm(scenario)) return { ...undecided, outcome: 'spoiled' }
+  const isSlow = ['job_time', 'latency'].includes(harm.threshold?.metric.name ?? '')
+  const isSpoiled = (): boolean =>
+    (!isSlow || mayHaveAged(scenario, result.measurements)) && hasCalmHarm(longer) && !hasCalmHarm(scenario)
   // No value of `--set` puts a kept connection on a standby under every mitigation.
-  return { ...undecided, outcome: 'ran', harm, repro: moved.length === 0 ? file.writeCommand(variant) : null }
+  const repro = moved.length === 0 ? file.writeCommand(variant) : null
+  return {
+    isClear,
+    judge: () => (isSpoiled() ? { ...undecided, outcome: 'spoiled' } : { ...undecided, outcome: 'ran', harm, repro }),
+  }
 }

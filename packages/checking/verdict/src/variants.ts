@@ -2,7 +2,7 @@
 
 import type { JsonObject } from '@fourtwelve/protocol'
 import { evaluateRun, writeLagSettings, type LagTrial, type Scenario, type Setting } from '@fourtwelve/scenario'
-import { startRepeat, type RepeatResult } from '@fourtwelve/scenario/simulated'
+import { startRepeat, type OnProgress, type RepeatResult } from '@fourtwelve/scenario/simulated'
 import type { MeasuredRun } from './run-report.ts'
 
 export interface RunVariant {
@@ -16,6 +16,8 @@ export interface RepeatedFile {
   readonly readWritten: () => JsonObject
   readonly load: (variant: RunVariant) => Scenario | null
   readonly writeCommand: (variant: RunVariant) => string
+  /** Is called when a kind of repeat begins. `how` is a phrase such as `with unlucky jobs`. */
+  readonly watch?: ((how: string, duration?: number) => OnProgress) | undefined
 }
 
 /**
@@ -33,9 +35,13 @@ interface SimulatedVariant extends RepeatResult {
 }
 
 /** Returns null if the run exceeds its budget, or needs a feature that is not simulated. */
-export function simulateVariant(scenario: Scenario | null, firstEvents: number): SimulatedVariant | null {
+export function simulateVariant(
+  scenario: Scenario | null,
+  firstEvents: number,
+  onProgress: OnProgress | undefined,
+): SimulatedVariant | null {
   if (scenario === null) return null
-  const started = startRepeat(scenario)
+  const started = startRepeat(scenario, { onProgress })
   const { measurements, run } = started.runAtMost(limitEvents(firstEvents), () => false)
   if (run === null || measurements.unsupported().length > 0) return null
   return { measurements, run, events: started.simulation.events() }

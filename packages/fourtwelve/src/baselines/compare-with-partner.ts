@@ -13,8 +13,8 @@ import {
   type Side,
   type SimulateOptions,
 } from '@fourtwelve/verdict'
+import { startActivity } from '../terminal/activity.ts'
 import type { Io } from '../terminal/io.ts'
-import { startProgressLine } from '../terminal/output.ts'
 import type { EarlierFile } from './earlier-files.ts'
 import type { SavedFile, SavedRun } from './saved-results.ts'
 import { loadEarlierFile, loadSavedSource, type SourceFlags } from './source.ts'
@@ -58,9 +58,9 @@ export function compareSides(
   io: Io,
 ): Compared {
   if ('comparison' in before) return before
-  const line = startProgressLine(io)
+  const { show, end } = startActivity(io)
   const onSeed = (jobs: number): void =>
-    line.update(() => `comparing with the baseline: ${formatNumber(jobs)} of ${formatNumber(JOBS_WANTED)} jobs`)
+    show('comparing with the baseline', () => `${formatNumber(jobs)} of ${formatNumber(JOBS_WANTED)} jobs`)
   try {
     const { comparison, findings } = compareWithBaseline(before, after, { ...options, onSeed })
     const isWeak = before.definition === null && findings.every(({ severity }) => severity === 'note')
@@ -69,6 +69,6 @@ export function compareSides(
       findings: [...findings, ...listFindings('only-figures', 'note', isWeak ? ONLY_FIGURES : null)],
     }
   } finally {
-    line.end()
+    end()
   }
 }

@@ -15,6 +15,7 @@ export interface RunSource {
   /** `readText` returns the same text whenever it reads a path. */
   readonly readText: ReadText
   readonly mitigate: Mitigate
+  readonly watchRepeats?: RepeatedFile['watch']
 }
 
 export const writeRunCommand = (
@@ -32,6 +33,7 @@ export function openRepeats(source: RunSource): RepeatedFile {
   const { file, options, readText, mitigate } = source
   return {
     set: options.set,
+    watch: source.watchRepeats,
     load({ set, seed }) {
       const varied = loadRun(file, { set, seed }, readText)
       return 'scenario' in varied ? mitigate(varied.scenario) : null

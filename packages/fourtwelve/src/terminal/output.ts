@@ -88,25 +88,6 @@ export function startProgressLine(
   }
 }
 
-/** Shows `text` as a progress line until `work` ends, or prints something through the Io that it is given. */
-export async function showUntilOutput<T>(text: string, io: Io, work: (io: Io) => T | Promise<T>): Promise<T> {
-  const line = startProgressLine(io)
-  if (!line.isVisible) return work(io)
-  const clearBefore = (output: Output): Output => ({
-    ...output,
-    write(printed) {
-      line.end()
-      output.write(printed)
-    },
-  })
-  line.update(() => text)
-  try {
-    return await work({ ...io, stdout: clearBefore(io.stdout), stderr: clearBefore(io.stderr) })
-  } finally {
-    line.end()
-  }
-}
-
 const BAR_WIDTH = 20
 
 /** Draws a bar such as `[####....]`. `done` is the finished share, from 0 to 1. */

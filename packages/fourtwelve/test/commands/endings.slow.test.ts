@@ -29,6 +29,7 @@ import { shouldSkip } from '../../../../test/kit/skip.ts'
 import { takeStock } from '../../../tools/real-run/test/against.ts'
 import { BAD_MOMENTS, INPUTS, ROWS, type Row } from './endings.ts'
 import { command } from '../memory-io.ts'
+import { dropProgress } from '../../../../test/kit/progress.ts'
 import { BIN, startIn } from '../start-process.ts'
 
 type Ending = 'a closed pipe' | 'a full disk' | 'SIGINT' | 'SIGTERM'
@@ -154,7 +155,7 @@ describe.skipIf(shouldSkip(process.platform === 'linux' ? null : 'it needs /dev/
   ])('of %s is a failure if the disk takes only a part', (words, name) => {
     const script = `ulimit -f 1; exec "$0" "$1" ${words}`
     const { status, stderr } = spawnSync('sh', ['-c', script, process.execPath, BIN], { cwd: root, encoding: 'utf8' })
-    expect([status, stderr]).toEqual([4, `fourtwelve: ${name} cannot be written: file too large\n`])
+    expect([status, dropProgress(stderr)]).toEqual([4, `fourtwelve: ${name} cannot be written: file too large\n`])
     expect(existsSync(join(root, 'cut.html'))).toBe(false)
   })
 })

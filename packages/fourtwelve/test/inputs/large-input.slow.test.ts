@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
+import { dropProgress } from '../../../../test/kit/progress.ts'
 import { IS_LONG } from '../../../../test/kit/random-runs.ts'
 import { leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { BIN } from '../start-process.ts'
@@ -51,5 +52,8 @@ test('import reads the longest configuration with a heap of 512 MiB', () => {
 
 test('import refuses a longer configuration in one line', () => {
   const { status, stderr } = start('import', `storage "raft" {}\n${'a = 1\n'.repeat(5_000_000 / SHARE)}`, 512 / SHARE)
-  expect([status, stderr]).toEqual([4, expect.stringMatching(/^fourtwelve: input is longer than the limit .*\n$/)])
+  expect([status, dropProgress(stderr)]).toEqual([
+    4,
+    expect.stringMatching(/^fourtwelve: input is longer than the limit .*\n$/),
+  ])
 })

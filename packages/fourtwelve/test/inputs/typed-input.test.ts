@@ -122,7 +122,7 @@ test('a long run says how far it is, and one that cannot end is refused', async 
   const io = memoryIo(wait('1h'))
   let now = 0
   await main(['run', 'a.yaml', '--set', 'skip_idle_time=false'], { ...io, now: () => (now += 60_000) })
-  expect(io.err()).toMatch(/^a: at \w+ of 1h\. Ctrl-C stops the run\.\n$/)
+  expect(io.err()).toMatch(/^\[\d+s\] running a\.yaml: at [1-9]\w+ of 1h$/m)
   expect(await command(['run', 'a.yaml'], wait('3651d'))).toMatchObject({
     code: 4,
     err: expect.stringContaining('3650 days'),

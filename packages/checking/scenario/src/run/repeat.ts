@@ -13,6 +13,8 @@ export interface UnmetCondition {
   readonly occurred: boolean
   /** A run of this duration meets the condition by itself. It is null if no duration alone does. */
   readonly needed: Micros | null
+  /** Rounds a duration up to whole periods. It is present if any such run has the same share of the condition. */
+  readonly roundToPeriods?: ((time: number) => number) | undefined
   /** The condition counts as tried after this many repeats. Any further repeats use other seeds. */
   readonly repeatsMin: number
   /** Further repeats end after this many events, if that is less than the usual limit. */

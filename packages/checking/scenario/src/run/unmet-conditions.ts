@@ -31,6 +31,8 @@ import { listSingleOutages } from './single-outages.ts'
 
 /** A run needs about this many spikes or faults to judge a threshold such as `rate<1%`. */
 const DECIDING_PERIODS = 5
+/** One spike stands for all only if it lasts for this many jobs, and its period for this many spikes. */
+const TYPICAL_SPIKE_MIN = 10
 /** A condition that picks its nodes at random gets this many repeats, so that it very likely hits each role. */
 const RANDOM_REPEATS = 12
 /** A row with random targets or lengths may have been harmless by luck if it has injected fewer faults than this. */
@@ -139,7 +141,22 @@ function listSpikes(scenario: Scenario, timeline: Timeline): readonly UnmetCondi
   const needed = timeline.gap === null ? null : micros(DECIDING_PERIODS * every + lasts + add)
   const repeatsMin = jitter === 0 ? countMoments(timeline) : Math.max(RANDOM_REPEATS, 2 * countMoments(timeline))
   const occurred = first - every * jitter < timeline.end
-  return [{ kind: 'spike', name: nameSpikes(model.spikes), occurred, needed, repeatsMin, plan, remove: removeSpikes }]
+  const roundToPeriods = arePeriodsAlike(scenario, model.spikes, first, timeline)
+    ? (time: number): number => Math.max(1, Math.ceil((time - lasts - add) / every)) * every + lasts + add
+    : undefined
+  const name = nameSpikes(model.spikes)
+  return [{ kind: 'spike', name, occurred, needed, roundToPeriods, repeatsMin, plan, remove: removeSpikes }]
+}
+
+/** Returns whether the first period has exactly one spike, and its jobs fare like those of any later period. */
+function arePeriodsAlike(scenario: Scenario, spikes: Spikes, first: number, { gap }: Timeline): boolean {
+  const { every, jitter } = spikes
+  const length = spikes.for + spikes.add
+  const { faults, steps, lag } = scenario
+  const hasTrace = [lag.default, ...lag.links.map((row) => row.lag)].some(isTrace)
+  const hasOtherChanges = hasTrace || faults.length + steps.length + listVaryingLags(scenario).length > 0
+  const isTypical = TYPICAL_SPIKE_MIN * (gap ?? Infinity) <= length && TYPICAL_SPIKE_MIN * length <= every
+  return jitter === 0 && !hasOtherChanges && isTypical && first >= length && first <= every
 }
 
 const nameSpikes = ({ add }: Spikes): string => `its spikes of ${writeTime(add)}`

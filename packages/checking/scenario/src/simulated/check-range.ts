@@ -15,7 +15,7 @@ import { IMPLIED_THRESHOLD, listUncountedJobs } from '../evaluate/wrong-jobs.ts'
 import type { Scenario } from '../model/scenario.ts'
 import { applyTrial, isRange, listLagTrials, listVaryingLags, type LagTrial } from '../run/lag-trials.ts'
 import { findMissedJobLimit, listMissedByJobs, type RangeCheck, type RangeFailure } from '../run/range-check.ts'
-import { startRun } from './start-run.ts'
+import { startRun, type OnProgress } from './start-run.ts'
 
 /**
  * One trial may simulate `factor` times the first run's events, and `spare` more. The limits are not times, so that
@@ -37,8 +37,13 @@ const PLANNED_SHARE = 0.6
 const CONFIRMATIONS_MAX = 3
 
 /** `firstEvents` is the number of events of the first run, and `open` is what that run has left open. */
-export function checkRange(scenario: Scenario, firstEvents: number, open: RangeCheck): RangeCheck {
-  const subject: Subject = { scenario, bootstrapCache: new Map() }
+export function checkRange(
+  scenario: Scenario,
+  firstEvents: number,
+  open: RangeCheck,
+  onProgress?: OnProgress,
+): RangeCheck {
+  const subject: Subject = { scenario, bootstrapCache: new Map(), onProgress }
   const [highest, ...others] = listLagTrials(scenario)
   const eventsMax = TRIAL_EVENTS_MAX.factor * firstEvents + TRIAL_EVENTS_MAX.spare
   const first = simulateTrial(subject, highest, eventsMax)
@@ -87,6 +92,7 @@ function limitJobs(jobsByClient: ReadonlyMap<string, number>, share: number): Re
 interface Subject {
   readonly scenario: Scenario
   readonly bootstrapCache: BootstrapCache
+  readonly onProgress: OnProgress | undefined
 }
 
 interface TrialResult {
@@ -101,7 +107,7 @@ interface TrialResult {
 
 /** With `jobsMax`, each client runs only its first jobs, and the trial stops when they have ended. */
 function simulateTrial(
-  { scenario, bootstrapCache }: Subject,
+  { scenario, bootstrapCache, onProgress }: Subject,
   trial: LagTrial,
   events: number,
   jobsMax?: ReadonlyMap<string, number>,
@@ -121,7 +127,7 @@ function simulateTrial(
   }))
   const started = startRun(
     { ...applyTrial(scenario, trial), clients, crypto: 'fake' },
-    { onJob, isLean: true, bootstrapCache, realCrypto: null },
+    { onJob, onProgress, isLean: true, bootstrapCache, realCrypto: null },
   )
   const { measurements, run } = started.runAtMost(events, () => hasAllJobs)
   const isSimulated = measurements.unsupported().length === 0

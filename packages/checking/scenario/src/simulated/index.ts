@@ -3,7 +3,14 @@
 export { checkGivenReplies, GivenError, givenRequests, type GivenRequest } from './given-requests.ts'
 export { InstantLoopError } from './instant-loops.ts'
 export { explainJwtDate } from './jwt-date.ts'
-export { noteVaultWarning, runWorkload, startRun, type Listeners, type StartedRun } from './start-run.ts'
+export {
+  noteVaultWarning,
+  runWorkload,
+  startRun,
+  type Listeners,
+  type OnProgress,
+  type StartedRun,
+} from './start-run.ts'
 export { checkRange } from './check-range.ts'
 export {
   countLoadEvents,

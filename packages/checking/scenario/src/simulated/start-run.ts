@@ -20,6 +20,9 @@ import { watchLoops, type InstantLoopError } from './instant-loops.ts'
 import { explainJwtDate } from './jwt-date.ts'
 import { type Warn } from '../problems/problem.ts'
 
+/** Periodically receives the simulated time, even while nothing is recorded. */
+export type OnProgress = (time: Micros) => void
+
 export interface Listeners {
   /** Receives each record of the history. */
   readonly observe?: (record: HistoryRecord) => void
@@ -29,8 +32,7 @@ export interface Listeners {
   readonly onExchange?: OnExchange | undefined
   /** Gets Vault's warnings about the `given` data. */
   readonly warn?: Warn
-  /** Periodically receives the simulated time, even while nothing is recorded. */
-  readonly onProgress?: (time: Micros) => void
+  readonly onProgress?: OnProgress | undefined
   /**
    * If true, no `call` and `reply` records are created, which saves time. The run is the same, but measures no write
    * outage.
@@ -98,21 +100,26 @@ export function startRun(
   const measurements = prepared.start({ ...simulation, isLean }, (run) => {
     ended = run
   })
+  let progressAt = 0
+  function hasEnded(): boolean {
+    if (onProgress !== undefined && simulation.events() >= progressAt) {
+      progressAt = simulation.events() + PROGRESS_EVENTS
+      onProgress(simulation.now())
+    }
+    return ended !== null
+  }
   return {
     simulation,
     measurements,
     findLoopError,
     runToEnd(max) {
-      simulation.run(max, () => {
-        if (onProgress !== undefined && simulation.events() % PROGRESS_EVENTS === 0) onProgress(simulation.now())
-        return ended !== null || findLoopError() !== null
-      })
+      simulation.run(max, () => hasEnded() || findLoopError() !== null)
       const error = findLoopError()
       if (error !== null) throw error
       return ended
     },
     runAtMost(events, stop) {
-      simulation.run(WORKLOAD_MAX, () => ended !== null || stop() || simulation.events() >= events)
+      simulation.run(WORKLOAD_MAX, () => hasEnded() || stop() || simulation.events() >= events)
       return { measurements, run: ended }
     },
   }

@@ -14,7 +14,7 @@ import type { Scenario } from '../model/scenario.ts'
 import { listPlannedFaults } from '../run/describe-fault.ts'
 import { findMissedJobLimit } from '../run/range-check.ts'
 import type { Repeat, UnmetCondition } from '../run/repeat.ts'
-import { startRun, type StartedRun } from './start-run.ts'
+import { startRun, type Listeners, type OnProgress, type StartedRun } from './start-run.ts'
 
 /** The `run` of a repeat is null if the repeat was cut short. */
 export type RepeatResult = ReturnType<StartedRun['runAtMost']>
@@ -44,6 +44,7 @@ interface RepeatDeps {
   /** Returns the file's scenario with the settings of a repeat, or null if they exceed a limit. */
   readonly load: (repeat: Repeat) => Scenario | null
   readonly findHarm: (condition: UnmetCondition, result: RepeatResult) => RepeatHarm | null
+  readonly onProgress?: OnProgress | undefined
 }
 
 /**
@@ -61,9 +62,12 @@ const CHARACTERS_PER_EVENT = 16
 export const countLoadEvents = (scenario: Scenario): number => JSON.stringify(scenario).length / CHARACTERS_PER_EVENT
 
 /** A repeat records its requests only if a threshold on `write_outage` needs them. */
-export function startRepeat(scenario: Scenario, bootstrapCache?: BootstrapCache): StartedRun {
+export function startRepeat(
+  scenario: Scenario,
+  listeners: Pick<Listeners, 'bootstrapCache' | 'onProgress'> = {},
+): StartedRun {
   const isLean = scenario.expect.thresholds.every(({ metric }) => metric.name !== 'write_outage')
-  return startRun({ ...scenario, crypto: 'fake' }, { isLean, bootstrapCache, realCrypto: null })
+  return startRun({ ...scenario, crypto: 'fake' }, { ...listeners, isLean, realCrypto: null })
 }
 
 const TOO_LONG = 'Its repeats would take too long: send fewer jobs, or let the run itself last until it comes.'
@@ -100,7 +104,7 @@ function tryCondition(condition: UnmetCondition, deps: RepeatDeps, budget: Budge
   const furtherMax = Math.min(budget.furtherMax, condition.furtherEventsMax ?? Infinity)
   let events = 0
   const simulate = (scenario: Scenario, limit: number = budget.left): RepeatResult => {
-    const started = startRepeat(scenario, bootstrapCache)
+    const started = startRepeat(scenario, { bootstrapCache, onProgress: deps.onProgress })
     const result = started.runAtMost(limit, () => false)
     events += started.simulation.events()
     budget.left -= started.simulation.events()

@@ -17,7 +17,7 @@ import {
   type Scenario,
   type Threshold,
 } from '@fourtwelve/scenario'
-import { countLoadEvents, startRun, type Listeners } from '@fourtwelve/scenario/simulated'
+import { countLoadEvents, startRun, type Listeners, type OnProgress } from '@fourtwelve/scenario/simulated'
 import { createRandomPlan, listCoincidentPlans, listForcedPlans, sharesData, type Plan } from './plans.ts'
 
 export interface UnluckyJobs {
@@ -60,17 +60,24 @@ interface Search {
   /** Without a first run, no limit on all jobs together is doubted. */
   readonly first: Measurements | null
   readonly bootstrapCache: NonNullable<Listeners['bootstrapCache']>
+  readonly onProgress: OnProgress | undefined
   readonly loadEvents: number
   readonly doubts: Doubt[]
   eventsLeft: number
 }
 
 /** Without the measurements of a first run, only the few jobs with forced routes are simulated. */
-export function tryUnluckyJobs(file: Scenario, first: Measurements | null, firstEvents: number): UnluckyJobs {
+export function tryUnluckyJobs(
+  file: Scenario,
+  first: Measurements | null,
+  firstEvents: number,
+  onProgress?: OnProgress,
+): UnluckyJobs {
   const search: Search = {
     file,
     first,
     bootstrapCache: new Map(),
+    onProgress,
     loadEvents: countLoadEvents(file),
     doubts: [],
     eventsLeft: FORCED_EVENTS_MAX.factor * firstEvents + FORCED_EVENTS_MAX.spare,
@@ -121,6 +128,7 @@ function simulate(scenario: Scenario, search: Search, eventsMax: number, observe
     ...(observe === undefined ? { isLean: true } : { observe }),
     onJob: (job) => void jobs.push(job),
     bootstrapCache: search.bootstrapCache,
+    onProgress: search.onProgress,
     realCrypto: null,
   })
   const { measurements, run } = started.runAtMost(eventsMax, () => jobs.length >= jobsMax)

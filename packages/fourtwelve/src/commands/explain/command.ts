@@ -4,6 +4,7 @@ import { conclude, explain, Explainer, formatExplanation, isEmpty, listMessages 
 import { explainMistake } from '@fourtwelve/files'
 import { exactJson, formatScreen, PLAIN, textWidth, wrapLines } from '@fourtwelve/text'
 import type { Command } from 'commander'
+import { startActivity, watchReading } from '../../terminal/activity.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT } from '../../terminal/exit-codes.ts'
 import { textStyle } from '../../terminal/output.ts'
@@ -56,7 +57,13 @@ export function addExplainCommand(program: Command, { io, finish }: CommandConte
     .addHelpText('after', EXAMPLES)
     .action(async (inputs: readonly string[], { json }: { readonly json?: true }) => {
       const explainer = new Explainer()
-      const streamed = await streamInputs(inputs.length === 0 ? ['-'] : inputs, explainer, io)
+      // No line appears before the first input, because the user may be about to paste it.
+      const activity = startActivity(io)
+      const streamed = await streamInputs(
+        inputs.length === 0 ? ['-'] : inputs,
+        explainer,
+        watchReading('explaining', activity),
+      ).finally(activity.end)
       const explanation = explainer.explain()
       const style = textStyle(io.stdout, io.env)
       const isTyped = isBareStatus(inputs) && streamed.every(({ head }) => head === null)

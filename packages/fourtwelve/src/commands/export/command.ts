@@ -8,7 +8,7 @@ import type { Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
-import { showUntilOutput } from '../../terminal/output.ts'
+import { showActivity } from '../../terminal/activity.ts'
 
 const EXAMPLES = `
 Examples:
@@ -34,7 +34,7 @@ export function addExportCommand(program: Command, { io, finish }: CommandContex
     .option('-o, --output <file>', 'write to this file and print the number of operations')
     .addHelpText('after', EXAMPLES)
     .action(async (file: string, options: ExportOptions) =>
-      finish(await showUntilOutput(`exporting ${file}`, io, (shown) => exportFile(file, options, shown))),
+      finish(await showActivity(`exporting ${file}`, io, (shown) => exportFile(file, options, shown))),
     )
 }
 

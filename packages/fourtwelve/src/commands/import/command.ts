@@ -17,7 +17,8 @@ import { dialectOption, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { EXIT } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
-import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
+import { startActivity } from '../../terminal/activity.ts'
+import { progressBar, textStyle } from '../../terminal/output.ts'
 import { readInteger } from '../../terminal/read-integer.ts'
 
 interface ImportOptions extends DialectFlag {
@@ -90,14 +91,15 @@ async function importWithProgress(
   { clients, dialect }: ImportOptions,
   io: Io,
 ): Promise<Imported> {
-  const progress = startProgressLine(io)
+  const progress = startActivity(io)
   const sizes = paths.map((path) => findStats(path)?.size ?? 0)
   const total = sizes.includes(0) ? null : sum(sizes)
   let read = 0
   async function* readChunks(path: string): AsyncIterable<Uint8Array> {
     for await (const chunk of path === STANDARD_INPUT ? io.readInputChunks() : io.readChunks(path)) {
       read += chunk.length
-      progress.update(
+      progress.show(
+        'importing',
         () => `${total === null ? '' : `${progressBar(Math.min(1, read / total))} `}${Math.round(read / 1e6)} MB read`,
       )
       yield chunk

@@ -15,7 +15,7 @@ import {
 } from '@fourtwelve/report'
 import { createRecorder, type Recording } from '@fourtwelve/page'
 import type { HistoryRecord } from '@fourtwelve/protocol'
-import type { FinishedJob, ReadText, Scenario, Warn } from '@fourtwelve/scenario'
+import { sumPlannedTime, type FinishedJob, type ReadText, type Scenario, type Warn } from '@fourtwelve/scenario'
 import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
 import { EXIT, NOT_DETERMINISTIC, type ExitCode } from '../../terminal/exit-codes.ts'
@@ -29,14 +29,15 @@ import type { CompareFile } from './compare-files.ts'
 import { compareRuns, startLineDigests, type RecordedRun } from './compare-runs.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { RunOptions } from '../../inputs/run-options.ts'
-import { showRunProgress } from './run-progress.ts'
+import { watchPhase } from './run-progress.ts'
 import { realCryptoFor } from '../../runners/scenario-crypto.ts'
-import { GivenError } from '@fourtwelve/scenario/simulated'
+import { GivenError, type OnProgress } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
 import { listFindings } from '@fourtwelve/checker'
 import { judgeRun, takeSamples, type Origin, type RunReport } from '@fourtwelve/verdict'
 import { simulateScenario, ViolationError } from '../../runners/simulate-scenario.ts'
-import { showUntilOutput, textStyle } from '../../terminal/output.ts'
+import { showActivity } from '../../terminal/activity.ts'
+import { textStyle } from '../../terminal/output.ts'
 import { deliverSignals, InterruptedError } from '../../terminal/signals.ts'
 import { expectedFile } from './expected-file.ts'
 import { writeRunCommand, type RunSource } from '../../inputs/repeated-file.ts'
@@ -78,19 +79,27 @@ export async function runFile(loaded: LoadedFile, deps: RunDeps): Promise<RunFil
   const origin = findOrigin(seed, options.live === true)
   try {
     const scenario = deps.mitigate(loaded.scenario, findings)
-    const first = await showUntilOutput(`running ${file}`, io, async (shown) => {
-      const once = await runOnce(scenario, warn, { ...deps, io: shown })
+    const first = await showActivity(`running ${file}`, io, async (shown, show) => {
+      const watchRun = (doing: string): OnProgress => watchPhase(show, doing, sumPlannedTime(scenario))
+      const watched: RunSource = {
+        ...source,
+        watchRepeats: (how, planned) => watchPhase(show, `repeating ${file} ${how}`, planned),
+      }
+      const once = await runOnce(scenario, { warn, onProgress: watchRun(`running ${file}`) }, { ...deps, io: shown })
       if (once.hasStopped) return once
-      const repeated = judgeRun(completeRun(once.report, source))
+      const repeated = judgeRun(completeRun(once.report, watched))
       const difference =
         options.twice === true
-          ? compareRuns({ ...once, report: repeated }, await runAgain(scenario, source, shown))
+          ? compareRuns(
+              { ...once, report: repeated },
+              await runAgain(scenario, watched, watchRun(`running ${file} again`)),
+            )
           : null
       const compared = await deps.compare(loaded, repeated, origin, shown)
       const more = [
         ...listFindings(NOT_DETERMINISTIC, 'fail', difference && `The run is not deterministic: ${difference}.`),
         ...findings,
-        ...checkLoggedReads(repeated, source),
+        ...checkLoggedReads(repeated, watched),
         ...(compared?.findings ?? []),
       ]
       return { ...once, report: judgeRun({ ...repeated, baseline: compared?.comparison }, more, options.strict) }
@@ -137,7 +146,11 @@ interface OneRun extends RecordedRun {
 }
 
 /** Runs the scenario, and writes its history and trace meanwhile. */
-async function runOnce(scenario: Scenario, warn: Warn, deps: RunDeps): Promise<OneRun> {
+async function runOnce(
+  scenario: Scenario,
+  given: { readonly warn: Warn; readonly onProgress: OnProgress },
+  deps: RunDeps,
+): Promise<OneRun> {
   const { io, options, history } = deps
   const listeners: { observe(record: HistoryRecord): void; end(fingerprint: string | null): void }[] = []
   const digests = startLineDigests()
@@ -167,13 +180,12 @@ async function runOnce(scenario: Scenario, warn: Warn, deps: RunDeps): Promise<O
   const signal = options.live === true ? io.watchSignals?.() : undefined
   if (options.live === true) await (await import('../../runners/warm-up.ts')).warmUpForHighRate(scenario, signal)
   let hasStopped = false
-  const report = await showRunProgress<RunReport>(scenario, io, async (onProgress) => {
-    // The lines of --trace would run into the progress line.
-    const all = { observe, onJob, onExchange, warn, ...(options.trace === true ? {} : { onProgress }) }
-    return options.live === true
+  const all = { ...given, observe, onJob, onExchange }
+  const run = async (): Promise<RunReport> =>
+    options.live === true
       ? (await import('../../runners/live-run.ts')).runLive(scenario, all, signal)
       : simulateScenario(scenario, { ...all, realCrypto: await realCryptoFor(scenario) })
-  }).catch((error: unknown) => {
+  const report = await run().catch((error: unknown) => {
     if (!(error instanceof ViolationError)) throw error
     hasStopped = true
     return error.report
@@ -190,11 +202,9 @@ async function runOnce(scenario: Scenario, warn: Warn, deps: RunDeps): Promise<O
   }
 }
 
-async function runAgain(scenario: Scenario, source: RunSource, io: Io): Promise<RecordedRun> {
+async function runAgain(scenario: Scenario, source: RunSource, onProgress: OnProgress): Promise<RecordedRun> {
   const { lines, observe } = startLineDigests()
-  const report = await showRunProgress(scenario, io, async (onProgress) =>
-    simulateScenario(scenario, { observe, onProgress, realCrypto: await realCryptoFor(scenario) }),
-  )
+  const report = simulateScenario(scenario, { observe, onProgress, realCrypto: await realCryptoFor(scenario) })
   return { report: judgeRun(completeRun(report, source)), lines }
 }
 

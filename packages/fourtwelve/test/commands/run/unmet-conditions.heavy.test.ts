@@ -112,6 +112,23 @@ test.each([
   expect([exited, flatten(out)]).toEqual([code, expect.stringMatching(/[Aa] run of \d\S+ /)])
 })
 
+// A spike delays about 8% of the jobs of its period by more than a second.
+test.each([
+  ['p(75)<100ms', '', 0, '11s'],
+  ['p(97.5)<100ms', '', 3, '21s'],
+  ['p(92)<100ms', '', 3, '51s'],
+  ['p(75)<100ms', ', jitter: 0.01', 0, '51s'],
+])('fewer spikes decide %s only if that is not close, and they are alike%s', async (threshold, more, code, time) => {
+  const lag = `lag: { default: 1ms, spikes: { every: 10s, add: 200ms, for: 800ms${more} } }`
+  const keys = `duration: 1s\n${lag}\nexpect: { thresholds: { job_time: [${threshold}] } }`
+  const text = writeLogins(keys, 'mitigation: go, arrival: { rate: 40/s }').replace(
+    'mine }',
+    'mine, node: n1, pause: 10ms }',
+  )
+  const { code: exited, out } = await runOn(text, 'run')
+  expect([exited, flatten(out)]).toEqual([code, expect.stringContaining(` run of ${time}`)])
+})
+
 test('a repeat judges a limit on the maximum', async () => {
   const text = logins(`${spikes('2s')}\nexpect: { thresholds: { job_time: [max<1600ms] } }`)
   expect(await readText(text)).toContain('with a spike, the run missed job_time max<1600ms.')
