@@ -1,5 +1,6 @@
 /** The settings of V8 for threads that simulate. */
 
+import type { OnProgress } from '@fourtwelve/scenario/simulated'
 import { setFlagsFromString } from 'node:v8'
 
 const NODE_MAJOR = Number.parseInt(process.versions.node)
@@ -13,6 +14,18 @@ export const YOUNG_MB = 192
  */
 export function limitInlining(work: 'comparison' | 'search'): void {
   if (work === 'comparison' || NODE_MAJOR < 26) setFlagsFromString('--max-inlined-bytecode-size-cumulative=60')
+}
+
+/**
+ * Limits inlining when a run reports its progress for the second time. A shorter run is hardly optimized, and a changed
+ * flag would cost it the cached code of the files that it loads later.
+ */
+export function tuneIfLong(onProgress: OnProgress): OnProgress {
+  let reports = 0
+  return (time) => {
+    if (++reports === 2) limitInlining('search')
+    onProgress(time)
+  }
 }
 
 /** Optimizes functions sooner, on an idle core, which saves a tenth of the time. Only Node.js 20 has this flag. */

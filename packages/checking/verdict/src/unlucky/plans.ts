@@ -79,23 +79,30 @@ const createControl = (scenario: Scenario): Scenario =>
 
 /**
  * Lists the plans with forced routes. All clients take their nth route in the same run, unless one waits for another. A
- * writer then stays on the active node, because a standby would delay its hand-over and so hide the lag.
+ * writer then stays on the active node, because a standby would delay its hand-over and so hide the lag. A client without
+ * an nth route stays there too, and is left out if no job can depend on it.
  */
-export function* listForcedPlans(file: Scenario): Generator<Plan> {
+export function* listForcedPlans(file: Scenario, isShared: boolean): Generator<Plan> {
   const depths = file.clients.map((client) => listChain(client, file.clients).length)
   // With several clusters, a route over only the active node is tried too, because a secondary's active node also lags.
   const onActive = file.topology.length > 1 ? [ON_ACTIVE] : []
   const routes = file.clients.map((client) => [...new Set([...listAllRoutes(client), ...onActive])])
   const quickJobs = listQuickJobs(file)
+  const areIndependent =
+    !isShared && new Set(depths).size === 1 && Object.values(file.serviceTime).every((time) => time === 0)
   const bases = [null, ...listSpikeStarts(file)].map((spikeStart) => fixDelays(prepare(file, spikeStart))[0])
   const places = bases.flatMap((base) => listDistinctStandbys(base).map((standby) => ({ base, standby })))
   for (let nth = 0; nth < countLongest(routes); nth += 1)
     for (const depth of new Set(depths.filter((_, at) => routes[at]?.[nth] !== undefined)))
       for (const { base, standby } of places) {
         const findRoute = (at: number): Route => (depths[at] === depth ? routes[at]?.[nth] : undefined) ?? ON_ACTIVE
+        const isNeeded = (_: ClientLoad, at: number): boolean => !areIndependent || routes[at]?.[nth] !== undefined
         const plan = (jobs: readonly ClientLoad[]): Plan => ({
-          scenario: { ...base, clients: jobs.map((client, at) => routeClient(base, client, findRoute(at), standby)) },
-          createControl: () => createControl({ ...base, clients: jobs }),
+          scenario: {
+            ...base,
+            clients: jobs.map((client, at) => routeClient(base, client, findRoute(at), standby)).filter(isNeeded),
+          },
+          createControl: () => createControl({ ...base, clients: jobs.filter(isNeeded) }),
           standby,
         })
         for (const { bound, real } of quickJobs)
@@ -114,11 +121,30 @@ export function* listCoincidentPlans(file: Scenario): Generator<Plan> {
       }
 }
 
-/** Returns whether a job can depend on the writes of jobs other than those that it waits for. */
-export const sharesData = (file: Scenario): boolean =>
-  file.clients.some(
-    (client) => keepsIndex(client) || listFixedPaths(file, client).length + findSharedReads(file, client).length > 0,
+const SELF_REVOCATION = 'auth/token/revoke-self'
+
+/** All jobs revoke their tokens at the same path, but a job that has logged in by itself affects no other. */
+const revokesOnlyOwnTokens = ({ flow, sessions }: ClientLoad): boolean =>
+  flow.every(
+    ({ path, token }, at) =>
+      path !== SELF_REVOCATION ||
+      (sessions === null &&
+        token.kind === 'saved' &&
+        flow
+          .slice(0, at)
+          .some(({ save }) =>
+            save.some((one) => one.name === token.name && one.from === 'body' && one.path[0] === 'auth'),
+          )),
   )
+
+/** Returns whether a job can depend on the writes of jobs other than those that it waits for. */
+export function sharesData(file: Scenario): boolean {
+  const isShared = (path: string): boolean => path !== SELF_REVOCATION || !file.clients.every(revokesOnlyOwnTokens)
+  return file.clients.some(
+    (client) =>
+      keepsIndex(client) || listFixedPaths(file, client).some(isShared) || findSharedReads(file, client).length > 0,
+  )
+}
 
 /**
  * Returns a plan with up to `jobsMax` jobs of each client, to find harm that needs several jobs on different nodes.

@@ -84,7 +84,7 @@ export function tryUnluckyJobs(
   }
   const { doubts } = search
   const isShared = sharesData(file)
-  const routed = tryPlans(listForcedPlans(file), search)
+  const routed = tryPlans(listForcedPlans(file, isShared), search)
   const forced =
     routed.harm === null && routed.isComplete && isShared ? tryPlans(listCoincidentPlans(file), search) : routed
   if (forced.harm !== null || first === null) return { ...forced, doubts }

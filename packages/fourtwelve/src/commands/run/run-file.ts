@@ -39,6 +39,7 @@ import { simulateScenario, ViolationError } from '../../runners/simulate-scenari
 import { showActivity } from '../../terminal/activity.ts'
 import { textStyle } from '../../terminal/output.ts'
 import { deliverSignals, InterruptedError } from '../../terminal/signals.ts'
+import { tuneIfLong } from '../../runners/v8-settings.ts'
 import { expectedFile } from './expected-file.ts'
 import { writeRunCommand, type RunSource } from '../../inputs/repeated-file.ts'
 import { checkLoggedReads, completeRun } from '../../runners/complete-run.ts'
@@ -184,7 +185,11 @@ async function runOnce(
   const run = async (): Promise<RunReport> =>
     options.live === true
       ? (await import('../../runners/live-run.ts')).runLive(scenario, all, signal)
-      : simulateScenario(scenario, { ...all, realCrypto: await realCryptoFor(scenario) })
+      : simulateScenario(scenario, {
+          ...all,
+          onProgress: tuneIfLong(given.onProgress),
+          realCrypto: await realCryptoFor(scenario),
+        })
   const report = await run().catch((error: unknown) => {
     if (!(error instanceof ViolationError)) throw error
     hasStopped = true
