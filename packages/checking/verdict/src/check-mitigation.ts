@@ -68,12 +68,15 @@ function checkMitigation(mitigation: Mitigation, unmitigated: Scenario, file: Re
   const mitigated = mitigate(unmitigated, thresholds)
   const unchecked = others.map(({ text }) => text)
   if (mitigated === null) return { harmsJobs: false, missed: [], unchecked }
-  const { simulation, runAtMost } = startRepeat(mitigated)
+  const onProgress = file.watch?.(`with ${mitigation.name}`)
+  const { simulation, runAtMost } = startRepeat(mitigated, { onProgress })
   const { run, measurements } = runAtMost(others.length === 0 ? EVENTS_FOR_JOBS_MAX : EVENTS_MAX, () => false)
   if (run === null) {
     // The run was too long to finish, but the unlucky jobs can still be tried, because they need only its beginning.
     const scenario = expectOnly(mitigated, [NO_HARM])
-    const unlucky = hasUnluckyJobs(scenario) ? tryUnluckyJobs(scenario, measurements, simulation.events()) : null
+    const unlucky = hasUnluckyJobs(scenario)
+      ? tryUnluckyJobs(scenario, measurements, simulation.events(), onProgress)
+      : null
     return { harmsJobs: measurements.counts().wrong_jobs > 0 || unlucky?.harm != null, missed: [], unchecked }
   }
   const first = measureVariant(mitigated, { run, events: simulation.events() })

@@ -19,8 +19,9 @@ const LOG_AFTER_MS = { newPhase: 3_000, samePhase: 30_000 }
 const REDRAW_AFTER_MS = 500
 const BYTES_PER_MB = 1_000_000
 
-export function startActivity(io: Io): Activity {
-  const line = startProgressLine(io)
+/** Prints `beginning` at once, also in a log. */
+export function startActivity(io: Io, beginning?: string): Activity {
+  const line = startProgressLine(io, beginning)
   const began = io.now()
   let printedAt: number | null = null
   let logged: string | null = null

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { expect } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
+import { dropProgress } from '../../../../test/kit/progress.ts'
 import { until } from '../../../../test/kit/waiting.ts'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
@@ -129,7 +130,7 @@ async function run(step: Step): Promise<Ended> {
   child.stdout.on('data', (part: Buffer) => (out += part.toString('utf8')))
   child.stderr.on('data', (part: Buffer) => (err += part.toString('utf8')))
   const code = await new Promise<number | null>((resolve) => child.once('close', resolve))
-  expect(err).toMatch(/^((running|fuzzing) .+\n)?$/)
+  expect(dropProgress(err)).toMatch(/^((running|fuzzing) .+\n)?$/)
   return { code, out }
 }
 

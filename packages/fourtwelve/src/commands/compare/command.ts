@@ -27,8 +27,9 @@ import { chooseRunCheck } from '@fourtwelve/verdict'
 import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import { exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
+import { startActivity } from '../../terminal/activity.ts'
 import type { Io } from '../../terminal/io.ts'
-import { startProgressLine, textStyle } from '../../terminal/output.ts'
+import { textStyle } from '../../terminal/output.ts'
 import { readInteger } from '../../terminal/read-integer.ts'
 import { say } from '../../terminal/say.ts'
 import { sayUnknown } from '../../terminal/say-unknown.ts'
@@ -117,7 +118,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const mitigations = only ?? (isLive === true ? listLiveMitigations(scenario) : listDefaultMitigations(scenario))
   // A live comparison has one run by default, because each run takes real time.
   const wanted = options.runs ?? (isLive === true ? 1 : null)
-  const line = startProgressLine(io, `comparing ${count(mitigations.length, 'mitigation')}`)
+  const line = startActivity(io, `comparing ${count(mitigations.length, 'mitigation')}`)
   const isShort =
     (options.all ?? only ?? options.json ?? options.csv ?? options.markdown ?? options.report) === undefined
   const isInThisThread = isShort && isTooShortForThreads(scenario, wanted ?? 1)
@@ -134,8 +135,12 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
     String(scenario.seed),
   ])
   const settings = [...(options.set ?? []), ...listFlags(options)]
+  let checking = ''
+  const watchRepeats = () => (): void => line.show(checking)
   const repeats =
-    file === undefined ? undefined : openRepeats({ file, options: { set: settings }, readText, mitigate: (one) => one })
+    file === undefined
+      ? undefined
+      : openRepeats({ file, options: { set: settings }, readText, mitigate: (one) => one, watchRepeats })
   const check = chooseRunCheck(scenario, workload.written, repeats)
   const measure = async (): Promise<ComparisonReport> => {
     const starting = startComparison(scenario, {
@@ -146,7 +151,8 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       checkInRun:
         check &&
         (async (mitigation) => {
-          line.update(() => `running the file with ${mitigation.name}`)
+          checking = `running the file with ${mitigation.name}`
+          line.show(checking)
           // A pending Ctrl-C is handled first, because the check can block this thread for seconds.
           await deliverSignals()
           signal?.throwIfAborted()
@@ -157,7 +163,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       onlyMain: isShort,
       testsEveryLimit: only !== undefined,
       isBrief,
-      onProgress: (done, all) => line.update(() => `comparing mitigations: ${done} of ${all} runs`),
+      onProgress: (done, all) => line.show('comparing mitigations', () => `${done} of ${all} runs`),
     })
     const wantsDraft = isBrief && isLive !== true
     const [first, acrossClusters, readOnlyFix] = await Promise.all([

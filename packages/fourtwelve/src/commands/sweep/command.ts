@@ -22,8 +22,9 @@ import type { ExitCode } from '../../terminal/exit-codes.ts'
 import { saveOption, shardOption } from '../../shards/options.ts'
 import { unlessInterrupted } from '../../terminal/signals.ts'
 import { openSavedPart } from '../../shards/saved-part.ts'
+import { startActivity } from '../../terminal/activity.ts'
 import type { Io } from '../../terminal/io.ts'
-import { progressBar, startProgressLine } from '../../terminal/output.ts'
+import { progressBar } from '../../terminal/output.ts'
 import { VERSION } from '../../terminal/version.ts'
 import { digestOf } from '../../shards/digest.ts'
 import { listVersionedDigests } from '../../shards/renamed-presets.ts'
@@ -180,7 +181,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     )
   const pool = isInThisThread ? runInThisThread() : createWorkloadPool(jobs)
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
-  const line = startProgressLine(
+  const line = startActivity(
     io,
     `running ${count(mine.length, 'curve')} of ${count(firstValues.length, 'point')}${isList(axis.values) ? '' : ' or more'}`,
   )
@@ -201,7 +202,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
         onPoint(point, { points: done, finishedCurves }) {
           points.push(point)
           saved.update(() => sweepJson(head, points))
-          line.update(() => progressText(done, finishedCurves, mine.length))
+          line.show('sweeping', () => progressText(done, finishedCurves, mine.length))
         },
       }),
     )

@@ -80,6 +80,16 @@ describe('an unlucky job', () => {
     expect(result.unlucky_job.requests.map(({ node }) => node)).toEqual(nodes)
   })
 
+  test('is found on a route that only the second of two independent clients has', async () => {
+    const flow = [LOGIN, READ, { ...WRITE, node: 'n0' }, READ_BACK, { post: 'auth/token/revoke-self', token: 'mine' }]
+    const clients = [
+      { name: 'reader', arrival: { rate: '1/s' }, flow: [{ ...READ, token: 'root' }] },
+      { name: 'ci', arrival: { rate: '1/s' }, mitigation: 'go', flow },
+    ]
+    const result = await runJson(write({ lag: '100ms', clients }), '--seed', '2')
+    expect([result.counters.wrong_jobs, result.code, result.unlucky_job.client]).toEqual([0, 3, 'ci'])
+  })
+
   test('is found if an earlier 412 hides its stale read on every simple route', async () => {
     const text = write({ lag: '100ms' }, { mitigation: 'go', routing: 'random', flow: [LOGIN, READ, WRITE, READ_BACK] })
     const results = await Promise.all([1, 2, 3].map((seed) => runJson(text, '--seed', String(seed))))
