@@ -14,7 +14,13 @@ import {
   type Scenario,
   type UnmetCondition,
 } from '@fourtwelve/scenario'
-import { checkRange, tryConditions, type RepeatHarm, type RepeatResult } from '@fourtwelve/scenario/simulated'
+import {
+  checkRange,
+  planLongElection,
+  tryConditions,
+  type RepeatHarm,
+  type RepeatResult,
+} from '@fourtwelve/scenario/simulated'
 import { findMissedLimitHarm, findRepeatHarm, listChanceLimits, listHarm, listMissed, listViolations } from './harm.ts'
 import { findTimeForDoubts, hasLuckyRouting, mayEndEarly, runLonger } from './longer-run.ts'
 import { listSimulatedHarm } from './repeat-findings.ts'
@@ -72,9 +78,10 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
   const repro = trial === undefined ? null : file.writeCommand(createVariant(scenario, file.set, trial))
   const range = checked && { ...checked, repro }
   if (range?.failure != null) return { range }
-  const unmet = repeatConditions(report, file)
+  const stated = repeatConditions(listUnmetConditions(scenario, run), report, file)
+  const unmet = stated.some(isFailure) ? stated : [...stated, ...repeatWithLongElection(report, file)]
   const tried = { range, unmet: unmet.length === 0 ? undefined : unmet }
-  if (unmet.some(({ outcome, kind }) => outcome === 'harm' && kind !== 'outage')) return tried
+  if (unmet.some(isFailure)) return tried
   const unlucky = hasUnluckyJobs(scenario)
     ? tryUnluckyJobs(scenario, run.measurements, events, file.watch?.('with unlucky jobs'))
     : undefined
@@ -134,8 +141,19 @@ function judgeCountDoubt(scenario: Scenario, range: RangeCheck): RangeCheck {
   return { ...range, failure: { trial: doubt.trial, thresholds: [doubt.threshold.text], job: null, cause: null } }
 }
 
-function repeatConditions({ scenario, run, events }: MeasuredRun, file: RepeatedFile): readonly ReportedCondition[] {
-  const conditions = listUnmetConditions(scenario, run)
+const isFailure = ({ outcome, kind }: ReportedCondition): boolean => outcome === 'harm' && kind !== 'outage'
+
+/** The run has had an election of its own, so a longer one is reported only if it does harm. */
+function repeatWithLongElection(report: MeasuredRun, file: RepeatedFile): readonly ReportedCondition[] {
+  const election = planLongElection(report.scenario, report.run, file.watch?.('with other elections'))
+  return repeatConditions(election === null ? [] : [election], report, file).filter(isFailure)
+}
+
+function repeatConditions(
+  conditions: readonly UnmetCondition[],
+  { scenario, events }: MeasuredRun,
+  file: RepeatedFile,
+): readonly ReportedCondition[] {
   if (conditions.length === 0) return []
   const vary = ({ trial, settings }: Repeat): RunVariant => createVariant(scenario, file.set, trial, settings)
   const deps = {
@@ -153,6 +171,8 @@ function repeatConditions({ scenario, run, events }: MeasuredRun, file: Repeated
 }
 
 function findConditionHarm(scenario: Scenario, condition: UnmetCondition, result: RepeatResult): RepeatHarm | null {
+  // Steps can be written for the times of one election, so they are not judged at another.
+  if (condition.kind === 'election') return findRepeatHarm(scenario, { ...result, run: null })
   if (condition.kind !== 'outage')
     return findRepeatHarm(
       scenario,

@@ -76,6 +76,7 @@ export function judgeCondition(condition: ReportedCondition): readonly Finding[]
     'fault-range': `In a repeat with a lag of ${joinWords([...new Set(settings.map(([, lag]) => lag))])}`,
     'step-range': `At a lag of ${describeTrialLag(trial)}`,
     trace: 'In a repeat with that lag',
+    election: `In a repeat with seed ${trial.seed}, which has one`,
   }
   return listRepeatHarm(`${start} ${where[kind]}`, harm)
 }

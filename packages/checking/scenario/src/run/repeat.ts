@@ -6,7 +6,7 @@ import type { Setting } from '../parse/set-value.ts'
 import type { LagTrial } from './lag-trials.ts'
 
 export interface UnmetCondition {
-  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range' | 'trace' | 'fault' | 'outage'
+  readonly kind: 'spike' | 'repeated-fault' | 'fault-range' | 'step-range' | 'trace' | 'fault' | 'outage' | 'election'
   /** The name is the same in every run of the file, for example `its spikes of 2s`. */
   readonly name: string
   /** This flag is true if the run had the condition, but only in part, or maybe not at a moment at which it harms. */

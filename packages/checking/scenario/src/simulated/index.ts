@@ -11,6 +11,7 @@ export {
   type OnProgress,
   type StartedRun,
 } from './start-run.ts'
+export { planLongElection } from './long-election.ts'
 export { checkRange } from './check-range.ts'
 export {
   countLoadEvents,

@@ -129,6 +129,22 @@ test.each([
   expect([exited, flatten(out)]).toEqual([code, expect.stringContaining(` run of ${time}`)])
 })
 
+// An election takes 5 to 14 s. The seeds 2 and 4 draw ones that 11 retries outlast.
+test.each([
+  [11, 3],
+  [16, 0],
+])('with %i retries of a second, a crash of the active node gives %i for each seed', async (max, code) => {
+  const client = `mitigation: go, retry: { max: ${max}, min: 1s, max_wait: 1s }, arrival: { rate: 2/s }`
+  const text = writeLogins(`duration: 20s\n${faults('{ at: 2s, for: 15s, do: kill, target: active }')}`, client)
+  for (const seed of ['2', '4']) {
+    const result = await runJson(text, '--seed', seed)
+    expect([result.code, result.counters.wrong_jobs]).toEqual([code, 0])
+    const elections = (result.unmet_conditions ?? []).filter(({ kind }) => kind === 'election')
+    expect(elections).toHaveLength(code === 0 ? 0 : 1)
+    for (const { repro } of elections) expect((await repeat(text, repro)).counters.failed_jobs).toBeGreaterThan(0)
+  }
+})
+
 test('a repeat judges a limit on the maximum', async () => {
   const text = logins(`${spikes('2s')}\nexpect: { thresholds: { job_time: [max<1600ms] } }`)
   expect(await readText(text)).toContain('with a spike, the run missed job_time max<1600ms.')
