@@ -19,7 +19,7 @@ const MARGIN = { bias: 1.25, deviations: 3 }
 export const canBeClear = (one: Threshold): boolean =>
   isUpperLimit(one) && ['count', 'rate', 'percentile'].includes(one.aggregate.kind)
 
-/** Returns whether one limit is clearly missed, or all are clearly met. The run has had `scale` times the file's jobs. */
+/** Returns whether a limit is clearly missed, or all are clearly met, in a run of `scale` times the file's jobs. */
 export function areLimitsClear(scenario: Scenario, measurements: Measurements, scale: number): boolean {
   const sides = listJobLimits(scenario).map((one) => findSide(one, measurements, scale))
   return sides.includes('missed') || sides.every((side) => side === 'met')

@@ -63,8 +63,8 @@ export function listMissedFaults(
 
 /**
  * Lists the conditions of a scenario, such as a spike or a fault, that a run did not test. The kind `step-range` is
- * left out, because `fuzz` draws its own lags, and `sweep` and `bench` judge no steps. The kinds `outage` and `election`
- * are left out, because the run did inject that fault at the time that the file states.
+ * left out, because `fuzz` draws its own lags, and `sweep` and `bench` judge no steps. The kinds `outage` and
+ * `election` are left out, because the run did inject that fault at the time that the file states.
  */
 export function listUnmet(scenario: Scenario, run: ScenarioRun): readonly Unmet[] {
   const unmet = listUnmetConditions(scenario, run)

@@ -79,8 +79,8 @@ const createControl = (scenario: Scenario): Scenario =>
 
 /**
  * Lists the plans with forced routes. All clients take their nth route in the same run, unless one waits for another. A
- * writer then stays on the active node, because a standby would delay its hand-over and so hide the lag. A client without
- * an nth route stays there too, and is left out if no job can depend on it.
+ * writer then stays on the active node, because a standby would delay its hand-over and so hide the lag. A client
+ * without an nth route stays there too, and is left out if no job can depend on it.
  */
 export function* listForcedPlans(file: Scenario, isShared: boolean): Generator<Plan> {
   const depths = file.clients.map((client) => listChain(client, file.clients).length)
