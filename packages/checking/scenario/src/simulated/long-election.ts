@@ -26,16 +26,21 @@ interface Election {
   readonly end: number
 }
 
-/** Returns null unless a single fault has caused an election while jobs ran. A step-down has no random length. */
+/**
+ * Returns null unless a single fault has caused an election while jobs ran. A step-down has no random length, and
+ * repeated faults have repeats with other seeds of their own.
+ */
 export function planLongElection(
   scenario: Scenario,
   { measurements }: ScenarioRun,
   onProgress?: OnProgress,
 ): UnmetCondition | null {
   const { faults, clients, expect } = scenario
-  const starts = faults.flatMap((row) => (row.kind === 'once' && row.fault.kind !== 'step-down' ? row.at : []))
+  const singles = faults.filter((row) => row.kind === 'once')
+  const isDrawn = singles.length === faults.length && singles.some(({ fault }) => fault.kind !== 'step-down')
+  const starts = singles.map(({ at }) => at)
   const { elections } = measurements.counts()
-  if (elections === 0 || starts.length === 0 || clients.length === 0 || expect.isOnlyInvariants === true) return null
+  if (elections === 0 || !isDrawn || clients.length === 0 || expect.isOnlyInvariants === true) return null
   const longest = findLongest(scenario, starts, elections, onProgress)
   if (longest === undefined || longest.seed === scenario.seed) return null
   const { seed, length, end } = longest
