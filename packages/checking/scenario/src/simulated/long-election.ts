@@ -4,7 +4,7 @@
  * Invariant: the repeat differs from the first run only in its seed, so its harm can happen to the file as it stands.
  */
 
-import { formatDuration, micros, MICROS_PER_MS } from '@fourtwelve/protocol'
+import { formatDuration, micros, MICROS_PER_MS, type HistoryRecord } from '@fourtwelve/protocol'
 import { RECOVERY } from '../evaluate/outage-requests.ts'
 import type { Scenario } from '../model/scenario.ts'
 import type { Repeat, UnmetCondition } from '../run/repeat.ts'
@@ -69,10 +69,10 @@ function findLongest(
   let left = EVENTS_MAX
   for (let seed = 1; seed <= SEEDS_MAX && left > 0; seed += 1) {
     const ends: number[] = []
-    const { runAtMost, simulation } = startRun(
-      { ...idle, seed },
-      { observe: ({ kind, t }) => void (kind === 'lead' && t > 0 && ends.push(t)), onProgress, realCrypto: null },
-    )
+    const observe = ({ kind, t }: HistoryRecord): void => {
+      if (kind === 'lead' && t > 0) ends.push(t)
+    }
+    const { runAtMost, simulation } = startRun({ ...idle, seed }, { observe, onProgress, realCrypto: null })
     runAtMost(left, () => ends.length >= elections)
     left -= simulation.events()
     for (const end of ends) {
