@@ -4,6 +4,7 @@
  */
 
 import { micros, type JsonObject } from '@fourtwelve/protocol'
+import { findProblemPlace } from '@fourtwelve/report'
 import { readScenarioValue, type ReadText, type Scenario, type Setting, type TraceSource } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import type { Definition, Sample, Samples } from '@fourtwelve/verdict'
@@ -82,6 +83,7 @@ export function createDefinition(
   return { scenario, written }
 }
 
+/** `problem` is published in Markdown and JUnit, so it quotes nothing from the file. */
 export type LoadedDefinition = Definition | { readonly problem: string }
 
 async function load(
@@ -92,7 +94,11 @@ async function load(
 ): Promise<LoadedDefinition> {
   const { set, seed, mitigation } = flags
   const loaded = loadRun(file, { set, traces, ...(seed !== null && { seed }) }, readText)
-  if ('problems' in loaded) return { problem: loaded.problems[0] ?? '' }
+  if ('problems' in loaded) {
+    const [problem = ''] = loaded.problems
+    const place = findProblemPlace(problem)
+    return { problem: place === null ? problem : `it has an error at ${place}. Run it to see the error.` }
+  }
   try {
     const mitigate = await loadMitigation(mitigation ?? undefined)
     return createDefinition(mitigate(loaded.scenario), source, flags)

@@ -105,7 +105,7 @@ test.each([
   ['is an array', indent, 0, 'No figure is worse'],
   ['has blank lines', (rows) => joinRows(rows).replaceAll('\n', '\r\n\r\n'), 0, 'No figure is worse'],
   ['has no samples', changeFirst(() => ({ version: undefined, sample: undefined })), 2, 'an older release'],
-  ['no longer parses', changeFirst(({ source }) => ({ source: { ...source, text: 'colour: 1' } })), 2, 'colour'],
+  ['no longer parses', changeFirst(({ source }) => ({ source: { ...source, text: 'colour: 1' } })), 2, 'a.yaml:1:1'],
   ['is from a newer release', changeFirst(() => ({ baseline_format: 3 })), 4, 'a newer release'],
   ['is damaged', changeFirst(() => ({ sample: {} })), 4, '`sample.valid` is missing'],
   ['was saved twice', (rows) => joinRows([...rows, rows[0]]), 4, 'two results for a.yaml'],

@@ -189,13 +189,15 @@ steps: [{ put: secret/data/${word}, node: n0, body: { data: { ${word}: ${word} }
 })
 
 test.each([
-  ['{ password: hunter2 ]', 'missing } for an earlier {'],
-  ['hunter2', 'given.users.ci: must be a mapping.'],
-  ['{ password: 271828 }', 'password: must be text: add quotes.'],
-])('the reason for a baseline with the user %s shows no password', async (user, reason) => {
+  '{ password: hunter2 ]',
+  'hunter2',
+  '{ password: 271828 }',
+  '{ password: a, password:hunter2 }',
+  '{ password: *hunter2 }',
+])('the reason for a baseline with the user %s shows no password', async (user) => {
   const before = writeJob('60ms', `given: { users: { ci: ${user} } }`)
   const { code, out, files } = await compare(before, FAST, '--markdown --junit a.xml')
-  expect([code, files.get('a.xml')]).toEqual([2, expect.stringContaining(reason)])
+  expect([code, files.get('a.xml')]).toEqual([2, expect.stringMatching(/has an error at \S+:\d+:\d+/)])
   expect(`${out}${files.get('a.xml')}`).not.toMatch(/hunter2|271828/)
 })
 
