@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { inject } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { DOWNLOAD_ENVIRONMENT } from '../../../../test/kit/installing.ts'
+import { dropProgress } from '../../../../test/kit/progress.ts'
 import { IS_LONG } from '../../../../test/kit/random-runs.ts'
 import { listRepositoryFiles } from '../../../../test/kit/repository-files.ts'
 import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
@@ -38,14 +39,14 @@ export async function run(line: string, path: readonly string[] = [], cwd: strin
   const options = { cwd, env, timeout: WAIT_TIMEOUT_MS, maxBuffer: 16 * 1024 * 1024 }
   try {
     const { stdout, stderr } = await promisify(execFile)('sh', ['-c', line], options)
-    return { code: 0, out: stdout + stderr }
+    return { code: 0, out: stdout + dropProgress(stderr) }
   } catch (error) {
     const { code, stdout, stderr } = error as {
       readonly code: number
       readonly stdout: string
       readonly stderr: string
     }
-    return { code, out: stdout + stderr }
+    return { code, out: stdout + dropProgress(stderr) }
   }
 }
 
