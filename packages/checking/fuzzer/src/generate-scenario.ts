@@ -37,6 +37,11 @@ export type DraftKind = (typeof DRAFT_KINDS)[number]
  */
 const SCRIPT_SHARE = 0.67
 const TWO_CLUSTERS_SHARE = 1 / 7
+/**
+ * The share of loads whose clients all have the preset `go-no-retry`. Only that preset has no timeout, so only its
+ * requests stay pending if a node never responds.
+ */
+const NO_TIMEOUT_SHARE = 0.2
 /** The cooldown exceeds every short TTL plus the lag, so that no revocation is pending at the end. */
 const COOLDOWN = '20s'
 /**
@@ -106,7 +111,8 @@ export function generateScenario(
     )
     return { file: withForgeries(place({ ...common, steps }), forgeries, null), forgeries }
   }
-  const load = generateLoad(diceOf(streams('load')), known, choices)
+  const waitsForever = !isOpenBao && mixes.happens(NO_TIMEOUT_SHARE)
+  const load = generateLoad(diceOf(streams('load')), waitsForever ? ['go-no-retry'] : known, choices)
   const isRenumbered = load.faults?.some((row) => RENUMBERS.has(row['do'])) === true
   const cooldown = isRenumbered ? COOLDOWN_AFTER_RENUMBERING : COOLDOWN
   const clients = [...load.clients, ...(isWide ? generateHandOver(diceOf(streams('hand-over')), known) : [])]

@@ -179,22 +179,24 @@ function catchUp({ dice, add }: Script): void {
 /** Creating a token takes up to this many log entries, for its accessor, the token itself and its lease. */
 const TOKEN_ENTRIES = 3
 
-/** A standby applies the entries of new tokens one by one, and the tokens are used in between. */
+/** A standby applies the entries of new tokens one by one, and the tokens and their indexes are used in between. */
 function entryByEntry(script: Script): void {
   const { dice } = script
   const client = script.client()
   const link = 'n0->n1'
   script.add({ lag: '0s', link })
   for (let tokens = dice.between(1, 2); tokens > 0; tokens -= 1) {
-    const token = script.name('t')
+    const [token, index] = [script.name('t'), script.name('i')]
     const body = { policies: ['app', 'default'] }
+    const save = { [token]: 'auth.client_token', [index]: 'index' }
     script.add({ wait_until: 'applied', node: 'n1' })
     script.add({ hold: link })
-    script.ask({ post: 'auth/token/create-orphan', node: 'active', body, save: { [token]: 'auth.client_token' } })
+    script.ask({ post: 'auth/token/create-orphan', node: 'active', body, save })
     script.tokens.push(token)
     for (let entry = 1; entry <= TOKEN_ENTRIES; entry += 1) {
       script.add({ hold: link, after: 1 })
       script.ask({ get: 'auth/token/lookup-self', node: 'n1', token }, client)
+      if (entry < TOKEN_ENTRIES) script.ask({ get: 'secret/data/app', node: 'n1', index }, client)
     }
     script.add({ release: link })
   }

@@ -51,7 +51,7 @@ describe('a drawn scenario', () => {
       ),
     )
     expect(createHash('sha256').update(JSON.stringify(drafts)).digest('hex').slice(0, 16)).toMatchInlineSnapshot(
-      `"7758f1758cf24682"`,
+      `"1f2dba60c0887337"`,
     )
   })
 
