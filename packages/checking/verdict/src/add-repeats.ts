@@ -1,4 +1,6 @@
-/** Repeats a simulated run with the lags, faults and routes that it has not met, so that luck decides no verdict. */
+/**
+ * Repeats a simulated run with the lags, faults and routes that did not occur in it, so that luck decides no verdict.
+ */
 
 import {
   assessRange,
@@ -48,7 +50,7 @@ export function addRepeats<Run extends MeasuredRun>(report: Run, file: RepeatedF
 const hasHarm = (report: MeasuredRun): boolean =>
   listSimulatedHarm(report).some(({ severity }) => severity === 'fail' || severity === 'threshold-missed')
 
-/** Judges the file with its default lag on the links between clusters that it leaves without lag. */
+/** Repeats the run with the file's default lag on those links between clusters for which the file states no lag. */
 function repeatWithLinks(report: MeasuredRun, file: RepeatedFile): LinkRepeat | undefined {
   const settings = writeLinkSettings(report.scenario, file.readWritten())
   if (settings.length === 0) return undefined
@@ -91,7 +93,7 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
     (one, at) => !isUpperLimit({ ...one, ...COUNT }) && evaluation.mustHappen[at]?.holds === false,
   )
   const doubts = unlucky?.doubts ?? []
-  // The other repeats have the routing of the first run, so they confirm no limit that this routing may meet by luck.
+  // A limit that the first run may have met through lucky routing is still open, because the repeats keep that routing.
   const isRoutingOpen = doubts.length > 0 && hasLuckyRouting(scenario)
   const isRangeOpen =
     range !== undefined &&
@@ -180,6 +182,7 @@ function findConditionHarm(scenario: Scenario, condition: UnmetCondition, result
       isForced(condition, scenario),
       ['spike', 'repeated-fault'].includes(condition.kind),
     )
-  // A moved outage overstates no share. It can come at the wrong time for the steps, so they are not judged.
+  // Moving an outage does not make it more frequent, so the limits on shares of jobs are judged too. The steps are not
+  // judged, because they may expect the outage at its original time.
   return findRepeatHarm(scenario, { ...result, run: null }) ?? findMissedLimitHarm(scenario, result.measurements, 1)
 }

@@ -1,4 +1,7 @@
-/** A longer run decides the limits on all jobs together, which a few lags, a forced fault or a forced route cannot. */
+/**
+ * Runs a file for longer, to decide its limits on all jobs together, such as a p99 or a share of failed jobs. The other
+ * repeats cannot decide those limits, because they force a lag, a fault or a route.
+ */
 
 import { ON_STANDBY } from '@fourtwelve/comparison'
 import { formatDuration, micros, MICROS_PER_SECOND } from '@fourtwelve/protocol'
@@ -21,8 +24,8 @@ import type { Doubt } from './unlucky/try-plans.ts'
 import { addSettings, limitEvents, simulateVariant, type RepeatedFile } from './variants.ts'
 
 /**
- * A limit is judged by a run in which it allows about `allowed` unlucky jobs. That takes very many jobs for a small
- * share, so a run with `enough` jobs only needs to allow `fewest`.
+ * Sets the length of the longer run. The run should have so many jobs that the limit allows `allowed` of them to be
+ * unlucky. For a very small share that would take too long, so once the run has `enough` jobs, `fewest` suffice.
  */
 const DECIDING_JOBS = { allowed: 20, fewest: 5, enough: 2_000 }
 
@@ -37,7 +40,7 @@ export const mayEndEarly = ({ clients }: Scenario): boolean =>
     ({ arrival, flowsMax }) => flowsMax !== null || arrival.kind === 'once' || arrival.kind === 'per-hand-over',
   )
 
-/** Returns how long the jobs must run until chance hardly decides a limit. */
+/** Returns how long the jobs must run, so that chance hardly affects whether they meet a limit. */
 function findDecidingTime({ scenario, run }: MeasuredRun, { metric, aggregate, limit }: Threshold): number {
   const jobs = Math.max(1, run.measurements.valueOfWhole({ ...metric, name: 'jobs' }, COUNT))
   const shares: Partial<Record<Threshold['aggregate']['kind'], number>> = { rate: limit, count: limit / jobs }
@@ -48,13 +51,14 @@ function findDecidingTime({ scenario, run }: MeasuredRun, { metric, aggregate, l
 }
 
 /**
- * A session of the simulation takes its own turns, so its last retry can be sure to reach the active node. A real load
- * balancer shares its turns with other traffic, which makes them as good as random.
+ * Returns whether a client uses round-robin. In the simulation, each session goes through the nodes by itself, so its
+ * last retry can be sure to reach the active node. A real load balancer also serves other traffic, which makes the
+ * order as good as random.
  */
 const takesTurns = ({ routing, flow }: ClientLoad): boolean =>
   routing.kind === 'round-robin' && flow.some(({ node }) => node === null)
 
-/** A client with fewer connections than its cluster has nodes may well have all of them on standbys. */
+/** Returns whether a client keeps so few connections that all of them could be to standbys. */
 const keepsFewConnections = ({ topology }: Scenario, { routing, sessions, cluster }: ClientLoad): boolean =>
   routing.kind === 'sticky' && (sessions ?? Infinity) <= (topology.find(({ name }) => name === cluster)?.standbys ?? 0)
 
@@ -110,7 +114,9 @@ function mayHaveAged({ serviceTime }: Scenario, measurements: Measurements): boo
   return requests > ok + behind || wrong > 0 || Object.values(serviceTime).some((time) => time > 0)
 }
 
-/** With `doubts`, the run also has the routing that a real load balancer can give its clients. */
+/**
+ * Repeats the run for longer. With `doubts`, the clients also get the routing that a real load balancer can give them.
+ */
 function simulateLonger(
   { scenario, run, events }: MeasuredRun,
   needed: number,
@@ -168,7 +174,8 @@ function simulateLonger(
   const isSlow = ['job_time', 'latency'].includes(harm.threshold?.metric.name ?? '')
   const isSpoiled = (): boolean =>
     (!isSlow || mayHaveAged(scenario, result.measurements)) && hasCalmHarm(longer) && !hasCalmHarm(scenario)
-  // No value of `--set` puts a kept connection on a standby under every mitigation.
+  // There is no command to repeat a run with moved connections, because `--set` cannot move them under every
+  // mitigation.
   const repro = moved.length === 0 ? file.writeCommand(variant) : null
   return {
     isClear,

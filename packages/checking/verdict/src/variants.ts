@@ -47,7 +47,7 @@ export function simulateVariant(
   return { measurements, run, events: started.simulation.events() }
 }
 
-/** Makes a variant the first run of further repeats. Its invariants are not checked. */
+/** Turns a variant into a run that can be repeated like a first run. The variant's invariants are not checked. */
 export const measureVariant = (
   scenario: Scenario,
   { run, events }: Pick<SimulatedVariant, 'run' | 'events'>,

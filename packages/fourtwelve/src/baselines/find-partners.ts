@@ -20,7 +20,7 @@ const BASELINE_BYTES_MAX = 64 * 1024 * 1024
 /** An earlier scenario cannot stand in for a real cluster or a real program. */
 const needsResult = (command: SavingCommand): boolean => command === 'against' || command === 'program'
 
-/** Returns null if the release that saved the baseline wrote no samples. */
+/** Reads a baseline that is a file. Returns null if an older release saved it without samples. */
 async function readBaseline(
   path: string,
   command: SavingCommand,
@@ -46,7 +46,7 @@ async function readBaseline(
           `is no saved result, and only a result has the figures of ${command === 'program' ? 'a command' : 'a real cluster'}`,
         )
       : [describeEarlierFile(path, path, readText)]
-  // The schemas are built on demand, because a scenario file needs none of them.
+  // This module is loaded on demand, because its schemas are not needed if the baseline is a scenario file.
   const { readSavedResult } = await import('./saved-results.ts')
   const saved = new Map<string, SavedFile>()
   for (const value of json.values) {
@@ -60,7 +60,9 @@ async function readBaseline(
   return [...saved.values()]
 }
 
-/** A scenario may be JSON too. A result of `run` also has `clients` and `steps`, but names its `scenario`. */
+/**
+ * Returns whether a JSON file is a scenario. A result of `run` also has `clients` and `steps`, but names a `scenario`.
+ */
 const isScenario = ([only, ...rest]: readonly unknown[]): boolean =>
   rest.length === 0 && isMapping(only) && ('clients' in only || 'steps' in only) && !('scenario' in only)
 
@@ -85,7 +87,7 @@ export async function findPartners(
   if (earlier === null)
     return files.map(() => skipComparison(`${path} has no samples, because an older release saved it. Save it again.`))
   const [only] = earlier
-  // A result of `bench` from release 2.0.0 has no name to be matched by.
+  // A single file is paired with a single saved result that has no name, as a result of `bench` from release 2.0.0.
   const isOnlyPair =
     !isFolder &&
     files.length === 1 &&

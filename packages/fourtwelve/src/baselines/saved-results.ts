@@ -22,7 +22,7 @@ export interface SavedRun {
 
 export interface SavedFile extends NamedFile {
   readonly hasClients: boolean
-  /** Release 2.0.0 saved no source. */
+  /** The source of the scenario. It is undefined in a result of release 2.0.0. */
   readonly source: Source | undefined
   readonly runs: readonly SavedRun[]
 }
@@ -89,7 +89,7 @@ const client = z.object({
   job_time_ms: z.object({ p50: amount.nullable(), p95: amount.nullable() }),
 })
 
-/** Release 2.0.0 saved one sample for all clients, but some figures of each client beside it. */
+/** Derives a sample for each client from a result of release 2.0.0, which has only a few figures for each. */
 function deriveSamples(
   all: SavedSample,
   clients: readonly z.infer<typeof client>[],
@@ -222,7 +222,10 @@ const programResult = origin
 
 const RESULTS = { run: runResult, bench: benchResult, against: againstResult, program: programResult }
 
-/** A release before 2.0.0 printed these fields, and no `version`. For `--against`, so did 2.0.0. */
+/**
+ * Recognizes older results without samples, which have these fields and no `version`. They come from releases before
+ * 2.0.0, or from `--against` in 2.0.0.
+ */
 const OLDER = {
   program: z.never(),
   against: REAL.extend({ scenario: text, simulation: z.object({}), version: z.never().optional() }),

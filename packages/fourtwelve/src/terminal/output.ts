@@ -9,12 +9,12 @@ const CSI = '\u001B['
 /** Our own control sequences begin with this random prefix, which no file or response can imitate. */
 const OWN_PREFIX = `${CSI}${Math.random().toString().slice(2)};`
 
-/** GitHub Actions runs a line of the log that begins like `::error::` or `::add-mask::` as a command. */
+/** Matches the start of a line such as `::error::` or `::add-mask::`, which GitHub Actions would run as a command. */
 const WORKFLOW_COMMAND = /^([ \t]*)(?=::[a-z-]+(?: .*)?::)/gim
 
 /**
- * All output of commands passes through here, where control characters in users' text are made visible, and commands
- * for GitHub Actions get a backslash.
+ * Wraps the output of all commands. It makes control characters in users' text visible, and escapes commands for GitHub
+ * Actions with a backslash.
  */
 export const guardOutput = (output: Output): Output => ({
   ...output,
@@ -32,7 +32,7 @@ export const guardOutput = (output: Output): Output => ({
 /** Node.js decides whether a terminal has colors. A pipe or a file gets colors only if FORCE_COLOR asks for them. */
 export function textStyle({ isTerminal, columns, controlPrefix = CSI }: Output, env: Io['env']): TextStyle {
   const { FORCE_COLOR } = env
-  // Node.js prints a warning if it sees NO_COLOR beside FORCE_COLOR, which overrides it anyway.
+  // FORCE_COLOR is passed alone, because it overrides NO_COLOR, and Node.js prints a warning if it sees both.
   const hasColors =
     (isTerminal || Boolean(FORCE_COLOR)) &&
     WriteStream.prototype.hasColors(FORCE_COLOR === undefined ? env : { FORCE_COLOR })

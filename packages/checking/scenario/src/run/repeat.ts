@@ -1,4 +1,4 @@
-/** Defines a condition that a run has not met, and the repeats that try it. */
+/** Defines a condition that has not occurred in a run, such as a spike, and the repeats of the run that force it. */
 
 import type { JsonObject, Micros } from '@fourtwelve/protocol'
 import type { Scenario } from '../model/scenario.ts'
@@ -17,7 +17,7 @@ export interface UnmetCondition {
   readonly roundToPeriods?: ((time: number) => number) | undefined
   /** The condition counts as tried after this many repeats. Any further repeats use other seeds. */
   readonly repeatsMin: number
-  /** Further repeats end after this many events, if that is less than the usual limit. */
+  /** The repeats after the first `repeatsMin` end after this many events, if that is less than the usual limit. */
   readonly furtherEventsMax?: number
   /** A repeat counts only if the fault in this row of `faults` has taken effect. */
   readonly row?: number

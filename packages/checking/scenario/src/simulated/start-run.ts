@@ -45,7 +45,7 @@ export interface Listeners {
 
 export interface StartedRun {
   readonly simulation: Simulation
-  /** The measurements grow while the scenario runs. */
+  /** The measurements so far. They are updated while the scenario runs. */
   readonly measurements: Measurements
   /** Returns the error that `runToEnd` would throw by now. `runAtMost` throws none, because its events are limited. */
   findLoopError(): InstantLoopError | null

@@ -20,12 +20,12 @@ import { startRun, type Listeners, type OnProgress, type StartedRun } from './st
 export type RepeatResult = ReturnType<StartedRun['runAtMost']>
 
 export interface RepeatHarm {
-  /** The text is a clause such as `3 of 20 jobs failed`. */
+  /** Describes the harm in a clause such as `3 of 20 jobs failed`. */
   readonly text: string
   /** A failed step has the severity `fail`, as it has in the first run. */
   readonly severity: 'fail' | 'threshold-missed'
   readonly cause: CountedCause | null
-  /** `threshold` is present if the harm is that the repeat has missed this threshold. */
+  /** The threshold that the repeat has missed, if that is the harm. */
   readonly threshold?: Threshold
 }
 
@@ -58,10 +58,10 @@ const FURTHER_MAX = { repeats: 30, events: 100_000 }
 /** Loading this many characters of a scenario's JSON takes about as long as simulating one event. */
 const CHARACTERS_PER_EVENT = 16
 
-/** Returns what the start of a repeat costs, in events. */
+/** Estimates the CPU time that starting a repeat takes, as a number of simulated events. */
 export const countLoadEvents = (scenario: Scenario): number => JSON.stringify(scenario).length / CHARACTERS_PER_EVENT
 
-/** A repeat records its requests only if a threshold on `write_outage` needs them. */
+/** Starts a repeat with fake cryptography. It records its requests only if a threshold on `write_outage` needs them. */
 export function startRepeat(
   scenario: Scenario,
   listeners: Pick<Listeners, 'bootstrapCache' | 'onProgress'> = {},

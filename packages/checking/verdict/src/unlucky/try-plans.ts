@@ -21,16 +21,16 @@ import { countLoadEvents, startRun, type Listeners, type OnProgress } from '@fou
 import { createRandomPlan, listCoincidentPlans, listForcedPlans, sharesData, type Plan } from './plans.ts'
 
 export interface UnluckyJobs {
-  /** This flag is false if the budget has ended, or a feature was not simulated, before all routes were tried. */
+  /** Whether all routes were tried. The search ends early if its budget runs out, or a feature is not simulated. */
   readonly isComplete: boolean
   readonly harm: UnluckyHarm | null
-  /** The unlucky jobs have missed these limits on all jobs together, which only a longer run can decide. */
+  /** The limits on all jobs together that the unlucky jobs have missed. Only a longer run can decide such a limit. */
   readonly doubts: readonly Doubt[]
 }
 
 export interface Doubt {
   readonly limit: Threshold
-  /** The routes that missed the limit have used the standby with this number. It is null if they were random. */
+  /** The number of the standby on the routes that missed the limit, or null if the routes were random. */
   readonly standby: number | null
 }
 
@@ -38,10 +38,13 @@ export interface UnluckyHarm {
   readonly job: FinishedJob
   /** The calls and replies of the job. */
   readonly records: readonly (CallRecord | ReplyRecord)[]
-  /** The job has violated these thresholds of the file. There are none if it has violated only the implied one. */
+  /**
+   * The file's thresholds that the job has violated. The list is empty if the job has only failed or read a stale
+   * value.
+   */
   readonly thresholds: readonly Threshold[]
   readonly cause: CountedCause | null
-  /** This plan has the lags at which the job ran. */
+  /** The lags at which the job ran. */
   readonly lag: Scenario['lag']
 }
 
@@ -50,14 +53,14 @@ export interface UnluckyHarm {
  * that every machine gets the same verdict.
  */
 const FORCED_EVENTS_MAX = { factor: 2, spare: 300_000 }
-/** Random routes add little to the forced ones, unless jobs share data. */
+/** The budget for random routes. It is small unless jobs share data, because the forced routes find most other harm. */
 const RANDOM_EVENTS_MAX = { factor: 0.1, spare: 1_000, spareIfShared: 12_000 }
 /** The random routes get up to this many jobs of each client, from up to this many seeds. */
 const RANDOM_MAX = { jobs: 200, seeds: 20 }
 
 interface Search {
   readonly file: Scenario
-  /** Without a first run, no limit on all jobs together is doubted. */
+  /** The measurements of the first run. If they are null, the limits on all jobs together are not checked. */
   readonly first: Measurements | null
   readonly bootstrapCache: NonNullable<Listeners['bootstrapCache']>
   readonly onProgress: OnProgress | undefined
@@ -66,7 +69,7 @@ interface Search {
   eventsLeft: number
 }
 
-/** Without the measurements of a first run, only the few jobs with forced routes are simulated. */
+/** Runs the file's jobs on unlucky routes. If `first` is null, only the few jobs with forced routes are simulated. */
 export function tryUnluckyJobs(
   file: Scenario,
   first: Measurements | null,
@@ -99,7 +102,7 @@ export function tryUnluckyJobs(
 
 type Tried = Pick<UnluckyJobs, 'harm' | 'isComplete'>
 
-/** Stops at the first harm, or when no events are left. */
+/** Runs the plans in order, until one shows harm or the budget of events is used up. */
 function tryPlans(plans: Iterable<Plan>, search: Search): Tried {
   let isComplete = true
   for (const plan of plans) {
@@ -120,7 +123,7 @@ interface Simulated {
   readonly isComplete: boolean
 }
 
-/** The simulation ends with the last job that the plan allows, so that it does not idle until the file's duration. */
+/** Simulates a plan's scenario. The run ends with its last job, instead of idling until the file's duration. */
 function simulate(scenario: Scenario, search: Search, eventsMax: number, observe?: Listeners['observe']): Simulated {
   const jobs: FinishedJob[] = []
   const jobsMax = scenario.clients.reduce((all, { flowsMax }) => all + (flowsMax ?? Infinity), 0)
@@ -148,7 +151,7 @@ function tryPlan(plan: Plan, search: Search): Tried {
   if (plan.real !== undefined && doubted.length + suspects.length > 0) return tryPlans(plan.real, search)
   search.doubts.push(...doubted.map((limit) => ({ limit, standby })))
   if (suspects.length === 0) return { harm: null, isComplete }
-  // The control gets more events, so that it reaches at least the jobs that the plan has ended.
+  // The control gets twice the events, so that it finishes at least the jobs that the plan has finished.
   const control = simulate(plan.createControl(), search, 2 * eventsMax)
   const confirmed = suspects.flatMap((suspect) => confirm(suspect, scenario, control.measurements) ?? [])
   const suspect = confirmed.find((one) => chooseJob(one, judged) !== undefined)
@@ -168,7 +171,8 @@ interface Suspect {
 
 function listSuspects(scenario: Scenario, measurements: Measurements): readonly Suspect[] {
   const { thresholds, mustHappen } = scenario.expect
-  // A forced route overstates every count, so any condition that allows some failed jobs allows all of them here.
+  // A `must_happen` condition that expects some failed jobs allows any number here, since forced routes raise all
+  // counts.
   const allowing = mustHappen.flatMap((one) =>
     one.limit > 0 ? { ...one, reference: '', aggregate: { kind: 'count' } as const } : [],
   )

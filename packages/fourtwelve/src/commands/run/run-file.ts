@@ -45,7 +45,7 @@ import { writeRunCommand, type RunSource } from '../../inputs/repeated-file.ts'
 import { checkLoggedReads, completeRun } from '../../runners/complete-run.ts'
 import { printWarnings } from '../../terminal/print-warnings.ts'
 
-/** A file that could not be run has no Result, but the exit code of its error. */
+/** The result of one file. A file that could not be run has the exit code of its error instead of a report. */
 export type RunFileResult =
   | Extract<JunitSuite, { readonly kind: 'run' }>
   | (Extract<JunitSuite, { readonly kind: 'not-run' }> & { readonly code: ExitCode })
