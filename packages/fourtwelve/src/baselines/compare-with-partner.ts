@@ -21,15 +21,8 @@ import { loadEarlierFile, loadSavedSource, type SourceFlags } from './source.ts'
 
 export type EarlierSide = Side<SavedSample> | Compared
 
-/** Matches the rejected value in a message such as `must be text, not 1234`. */
-const REJECTED_VALUE = /, not (?:"(?:[^"\\]|\\.)*"|-?\d[\d.e+]*)/
-
-/** The reason is published in Markdown and JUnit, so it omits the rejected value and the excerpt of the file. */
-function skipInvalid(problem: string): Compared {
-  const [message = ''] = problem.split('\n')
-  const reason = message.replace(REJECTED_VALUE, '').replace(/(?<![.?])$/, '.')
-  return skipComparison(`The scenario of the baseline is not valid: ${reason}`)
-}
+const skipInvalid = (problem: string): Compared =>
+  skipComparison(`The scenario of the baseline is not valid: ${problem.replace(/(?<![.?])$/, '.')}`)
 
 /** The earlier file gets the flags of the new one. */
 export async function loadFileSide(

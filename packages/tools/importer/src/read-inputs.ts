@@ -72,7 +72,9 @@ export async function readInputs(
     // A file that is read as a whole is decoded again, because only its bytes show whether a U+FFFD is valid.
     const bytes: Uint8Array[] = []
     let keepsBytes = true
-    const keep = (chunk: Uint8Array): void => void (keepsBytes && bytes.push(Buffer.from(chunk)))
+    const keep = (chunk: Uint8Array): void => {
+      if (keepsBytes) bytes.push(Buffer.from(chunk))
+    }
     const { head, all } = await peek(decodeChunks(name, chunks, warn, 'import', keep), HEAD_LENGTH)
     const start = head.join('')
     const isEmpty = start.length < HEAD_LENGTH && start.trim() === ''

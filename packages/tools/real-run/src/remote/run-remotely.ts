@@ -11,7 +11,6 @@ import { collectWrongJobs, type WrongJob } from '@fourtwelve/report'
 import { prepareRun, type Scenario, type ScenarioRun } from '@fourtwelve/scenario'
 import { createRandomStreams } from '@fourtwelve/simulation'
 import { UserError } from '@fourtwelve/text'
-import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { OVERTIME_SECONDS_MAX } from '../plan/check-scenario.ts'
 import { OPEN_REQUESTS_MAX, REQUESTS_MAX } from '../plan/load.ts'
@@ -20,15 +19,12 @@ import { ROOT } from '../sandbox/state.ts'
 import type { Connection, RemoteNode } from './connect.ts'
 import { exchange, type ExchangeContext } from './exchange.ts'
 import { awaitNodes, type RunContext, type Setup } from './set-up.ts'
+import { watchStalls, type Stalls } from './stalls.ts'
 import { WriteOrder } from './write-order.ts'
 
 const LOOK_MS = 1_000
 /** The run stops after this many status checks in a row at which no address answers. */
 const SILENT_LOOKS_MAX = 3
-
-/** The stalls of this machine are the delay that this percentile of timers has, at one timer in each period. */
-const STALLS = { percent: 90, periodMs: 10 }
-const NANOS_PER_MS = 1e6
 
 /** The run could not go on. */
 export class StoppedError extends Error {}
@@ -45,8 +41,7 @@ export interface RemoteRun {
   readonly behind: number
   /** Requests that had to wait for the rate limit. */
   readonly delayed: number
-  /** This machine may have added this time to a request. */
-  readonly stallMs: number
+  readonly stalls: Stalls
   readonly foreignRedirects: number
   readonly hasFailedOver: boolean
 }
@@ -168,19 +163,17 @@ export async function runRemotely(
   signal.throwIfAborted()
   signal.addEventListener('abort', onSignal)
   const ended = new Promise((resolve) => ending.signal.addEventListener('abort', resolve))
-  const timerDelays = monitorEventLoopDelay({ resolution: STALLS.periodMs })
-  timerDelays.enable()
+  const endStalls = watchStalls()
   watch().catch(stop)
   guard(() => prepareRun(scenario, collector.onJob).start(cluster, (run) => stop(runs.push(run))))
   await ended
-  timerDelays.disable()
+  const stalls = endStalls()
   signal.removeEventListener('abort', onSignal)
   for (const timer of timers) clearTimeout(timer)
   await Promise.all(open)
   const [run] = runs
   if (run === undefined) throw ending.signal.reason
-  const stallMs = Math.max(0, timerDelays.percentile(STALLS.percent) / NANOS_PER_MS - STALLS.periodMs)
-  return { run, wrongJobs: collector.list(), stallMs, ...counts }
+  return { run, wrongJobs: collector.list(), stalls, ...counts }
 }
 
 /**

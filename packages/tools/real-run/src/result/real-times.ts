@@ -39,11 +39,12 @@ export function describeRealTimes({ job_time_ms, latency_ms }: RealTimes, hasJob
 const REAL_NOISE_MS = 2
 
 /** Returns the sample of each client. `isValid` is false if the jobs did not run as the file states. */
-export function takeRealSamples(report: MeasuredRun, { delayed, stallMs }: RemoteRun, isValid: boolean): Samples {
+export function takeRealSamples(report: MeasuredRun, { delayed, stalls }: RemoteRun, isValid: boolean): Samples {
   const { measurements } = report.run
   const samples = [...takeSamples(report)].flatMap(([client, sample]) => {
     if (client === null) return []
     const requests = measurements.valueOfWhole({ name: 'requests', client }, { kind: 'count' })
+    const requestsPerJob = requests / Math.max(1, sample.jobs)
     const succeeded = measurements.jobTimes(client).sorted().filter(Number.isFinite)
     const real: Sample = {
       ...sample,
@@ -57,7 +58,8 @@ export function takeRealSamples(report: MeasuredRun, { delayed, stallMs }: Remot
       },
       // The time of a job includes its wait for `--rate`.
       invalid_percentiles: [95, 99].filter((percent) => delayed > (measurements.counts().jobs * (100 - percent)) / 100),
-      noise_ms: Math.round(REAL_NOISE_MS + (stallMs * requests) / Math.max(1, sample.jobs)),
+      noise_ms: Math.round(REAL_NOISE_MS + stalls.usualMs * requestsPerJob),
+      noise_share: 1 - (1 - stalls.share) ** requestsPerJob,
     }
     return [[client, real] as const]
   })
