@@ -16,11 +16,13 @@ const COLD_RATE_MAX = 200
 const HIGH_RATE_TIME = seconds(3)
 const NO_TIME = micros(0)
 
-/**
- * Sends the scenario's requests for `time` microseconds, as fast as the machine can. Returns the jobs a second that the
- * machine has served in the second half of that time.
- */
-export async function warmUp(scenario: Scenario, time: number, signal?: AbortSignal): Promise<number> {
+/** Sends the scenario's requests for `time` microseconds, as fast as the machine can. */
+export async function warmUp(
+  scenario: Scenario,
+  time: number,
+  signal?: AbortSignal,
+  onJob = (): void => undefined,
+): Promise<void> {
   const { given, clients } = scenario
   const hurry = (client: ClientLoad): ClientLoad => ({
     ...client,
@@ -42,9 +44,7 @@ export async function warmUp(scenario: Scenario, time: number, signal?: AbortSig
     faults: [],
     clients: clients.map(hurry),
   }
-  let jobs = 0
-  await runLive(hurried, { onJob: ({ ended }) => void (jobs += Number(ended > time / 2)) }, signal)
-  return (jobs * MICROS_PER_SECOND) / (time / 2)
+  await runLive(hurried, { onJob }, signal)
 }
 
 /** Returns whether the clients can send more requests than cold code keeps up with. */

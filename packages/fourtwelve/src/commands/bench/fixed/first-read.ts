@@ -16,7 +16,7 @@ import {
   type Pace,
 } from '@fourtwelve/benchmark'
 import type { Mitigation } from '@fourtwelve/comparison'
-import { seconds, sum } from '@fourtwelve/protocol'
+import { seconds } from '@fourtwelve/protocol'
 import { count } from '@fourtwelve/text'
 import { simulateForSample, takeSample } from '@fourtwelve/verdict'
 import { readMitigation } from '../../../inputs/mitigation-option.ts'
@@ -26,10 +26,11 @@ import { planTurns, type SharedCluster } from './plan-turns.ts'
 import { runTurns } from './run-turns.ts'
 
 const DEFAULT_STANDBYS = 2
-const WARM_UP_TIME = seconds(2.5)
-/** A table with fewer jobs in a row has a shorter warm-up, in proportion. */
-const FULL_WARM_UP_JOBS = 80
-const WARM_UP_TIME_MIN = seconds(0.2)
+/** The warm-up has a number of jobs instead of a time, so that V8 also optimizes the code on a slow machine. */
+const WARM_UP_JOBS_MAX = 1600
+/** A table with few jobs warms up with as many jobs as this many of its rows have. */
+const WARM_UP_ROWS = 20
+const WARM_UP_TIME_MAX = seconds(30)
 /** More simulated jobs would add little, because they differ only in the random waits between their retries. */
 const SIMULATED_JOBS_MAX = 100
 
@@ -53,6 +54,26 @@ function planLag(options: Options, lagMs: number, pace: Pace): readonly SharedCl
   )
 }
 
+/** Runs `jobs` jobs as fast as the machine can, and returns the jobs a second that it has served in the second half. */
+async function warmUpAll(clusters: readonly SharedCluster[], jobs: number, signal?: AbortSignal): Promise<number> {
+  const enough = new AbortController()
+  const ended = AbortSignal.any([enough.signal, ...(signal ? [signal] : [])])
+  const ends: number[] = []
+  const onJob = (): void => {
+    if (ends.length < jobs && ends.push(performance.now()) === jobs) enough.abort()
+  }
+  // Every cluster gets all kinds of jobs, because its threads may serve the other rows afterwards.
+  const clients = clusters.flatMap(({ scenario }) => scenario.clients)
+  const results = await Promise.allSettled(
+    clusters.map(({ scenario }) => warmUp({ ...scenario, clients }, WARM_UP_TIME_MAX, ended, onJob)),
+  )
+  signal?.throwIfAborted()
+  for (const result of results)
+    if (result.status === 'rejected' && result.reason !== enough.signal.reason) throw result.reason
+  const half = ends.slice(ends.length / 2)
+  return (1000 * half.length) / Math.max(1, (half.at(-1) ?? 0) - (half[0] ?? 0))
+}
+
 export async function measureFirstRead(
   options: Options,
   { onStage, onRows }: Pick<Host, 'onStage' | 'onRows'>,
@@ -61,13 +82,7 @@ export async function measureFirstRead(
   const { standbys = DEFAULT_STANDBYS, jobs = DEFAULT_JOBS } = options
   const clusters = planLag(options, 0, { rate: 1, jobs: 1 })
   onStage('first read: warming up')
-  // Every cluster gets all kinds of jobs, because its threads may serve the other rows afterwards.
-  const clients = clusters.flatMap(({ scenario }) => scenario.clients)
-  const time = Math.max(WARM_UP_TIME_MIN, WARM_UP_TIME * Math.min(1, jobs / FULL_WARM_UP_JOBS))
-  const warmUps = clusters.map(({ scenario }) => warmUp({ ...scenario, clients }, time, signal))
-  // An error is thrown only when all clusters have stopped.
-  await Promise.allSettled(warmUps)
-  const paces = listPaces(options, sum(await Promise.all(warmUps)))
+  const paces = listPaces(options, await warmUpAll(clusters, Math.min(WARM_UP_JOBS_MAX, WARM_UP_ROWS * jobs), signal))
   const addSimulations = ({ pace, rows }: MeasuredLags): FirstRead => ({
     standbys,
     ...pace,
