@@ -15,7 +15,7 @@ const WITH_WAIT = 'fuzz scenarios/14'
 /** The users of scenario 13 had not logged in before its jobs up to 1.10.0. */
 const WITHOUT_LOGINS = ['sweep scenarios/13', 'fuzz scenarios/13']
 
-test.each([
+test.each<[string, string[]]>([
   // Scenario 47 has waited for 3s instead of 2s since 1.3.0.
   ['de84f95', [WITH_WAIT, 'fuzz scenarios/47']],
   ['f4222ad', [WITH_WAIT]],
@@ -26,7 +26,7 @@ test.each([
   ['6f13d49', [WITH_WAIT]],
   ['7cb5acf', []],
   ['5adfc4a', []],
-  ...leaveRowsToLong([['87daef7', []]]),
+  ...leaveRowsToLong<[string, string[]]>([['87daef7', []]]),
   ['cf9b166', []],
   ['8aad922', []],
 ])('the parts of %s continue, except for changed scenarios such as %j', async (release, changed) => {
