@@ -1,4 +1,4 @@
-/** Loads the earlier side of a comparison, and compares a new one with it. */
+/** Loads the baseline's side of a comparison, and compares the new side with it. */
 
 import { listFindings } from '@fourtwelve/checker'
 import type { ReadText } from '@fourtwelve/scenario'
@@ -24,7 +24,7 @@ export type EarlierSide = Side<SavedSample> | Compared
 const skipInvalid = (problem: string): Compared =>
   skipComparison(`The scenario of the baseline is not valid: ${problem.replace(/(?<![.?])$/, '.')}`)
 
-/** The earlier file gets the flags of the new one. */
+/** Loads a scenario file of the baseline, with the same flags as the new file. */
 export async function loadFileSide(
   { location }: EarlierFile,
   flags: SourceFlags,
@@ -35,7 +35,7 @@ export async function loadFileSide(
   return 'problem' in definition ? skipInvalid(definition.problem) : { origin, definition, samples: new Map() }
 }
 
-/** A saved scenario keeps the flags that it ran with. */
+/** Loads a saved result of the baseline. Its scenario keeps the flags that it ran with. */
 export async function loadSavedSide({ path, source }: SavedFile, run: SavedRun): Promise<EarlierSide> {
   const definition =
     source === undefined || run.flags === undefined ? null : await loadSavedSource(path, source, run.flags)
