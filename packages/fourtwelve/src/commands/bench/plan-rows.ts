@@ -4,12 +4,13 @@ import { describeOver } from '@fourtwelve/benchmark'
 import { isBaseline, tryMitigation } from '@fourtwelve/comparison'
 import type { LagPlan } from '@fourtwelve/runtime-contract'
 import { convertFlag, type ReadText, type Scenario, type Setting, type Warn } from '@fourtwelve/scenario'
-import { UserError } from '@fourtwelve/text'
+import { shellQuote, UserError } from '@fourtwelve/text'
 import { isDeepStrictEqual } from 'node:util'
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import { pickFlags, recordSource, type Source, type SourceFlags } from '../../baselines/source.ts'
 import { loadRun } from '../../inputs/load-run.ts'
 import { addMitigation, listMitigationFindings, readMitigation } from '../../inputs/mitigation-option.ts'
+import { readScenario } from '../../inputs/shipped-scenarios.ts'
 import { checkGiven } from '../../inputs/workload.ts'
 import type { Io } from '../../terminal/io.ts'
 import type { BenchFlags } from './outcome.ts'
@@ -51,7 +52,14 @@ export const listSettings = ({ set = [], rate }: BenchFlags, standbys: number | 
 
 function loadJobs(file: string, flags: Parameters<typeof loadRun>[1], readText: ReadText, warn: Warn): Scenario {
   const loaded = loadRun(file, { ...flags, acceptsOnlyInvariants: false }, readText, warn)
-  if ('problems' in loaded) throw new UserError(loaded.problems.join('\n'))
+  if ('problems' in loaded) {
+    const read = readScenario(file, readText)
+    throw new UserError(
+      'text' in read && read.text.startsWith('#!')
+        ? `${file} is a script. To time it, put it last, after --: fourtwelve bench -- ${shellQuote(file)}`
+        : loaded.problems.join('\n'),
+    )
+  }
   const { scenario } = loaded
   if (scenario.clients.length === 0)
     throw new UserError(`${file} has no \`clients\`, and bench times only their jobs: add some, or omit the file`)

@@ -1,7 +1,7 @@
 /** `bench -- COMMAND` with real programs. A lag of a minute outlasts every run, so no result depends on the machine. */
 
 import { describe, test } from 'vitest'
-import { sampleRows } from '../../../../../test/kit/long-tests.ts'
+import { leaveToLong, sampleRows } from '../../../../../test/kit/long-tests.ts'
 import { lacks } from '../../../../../test/kit/skip.ts'
 import { eventually } from '../../../../../test/kit/waiting.ts'
 import { createProject, isRunning } from './project.ts'
@@ -73,19 +73,23 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
     context.expect([ended.code, ended.said]).toEqual([code, context.expect.stringMatching(said)])
   })
 
-  test('a program that outlasts the lag is measured, with a note, and gets ten runs or more', async (context) => {
-    const script = `curl -sf -d '{"password":"pw"}' $VAULT_ADDR/v1/auth/userpass/login/ci`
-    const { code, out } = await createProject(context).run('--mitigation none --json', script)
-    const { rows, findings } = JSON.parse(out)
-    context.expect([code, rows[1].lag, findings.map((one) => one.code)]).toEqual([0, '100ms', ['lag-not-met']])
-    context.expect(Math.min(rows[0].jobs, rows[1].jobs)).toBeGreaterThanOrEqual(10)
-  })
+  leaveToLong(() =>
+    test('a program that outlasts the lag is measured, with a note, and gets ten runs or more', async (context) => {
+      const script = `curl -sf -d '{"password":"pw"}' $VAULT_ADDR/v1/auth/userpass/login/ci`
+      const { code, out } = await createProject(context).run('--mitigation none --json', script)
+      const { rows, findings } = JSON.parse(out)
+      context.expect([code, rows[1].lag, findings.map((one) => one.code)]).toEqual([0, '100ms', ['lag-not-met']])
+      context.expect(Math.min(rows[0].jobs, rows[1].jobs)).toBeGreaterThanOrEqual(10)
+    }),
+  )
 
-  test.for([
-    ['fails', 'echo no such role; exit 9', /no such role UNKNOWN The command exited with 9 even without lag/],
-    ['sends nothing', 'true', /UNKNOWN A run of the command sent no request/],
-    ['only reads', `${CLIENT} root`, /UNKNOWN No lag can affect the command/],
-  ] as const)('a program that %s is UNKNOWN after one run', async ([, script, said], context) => {
+  test.for(
+    sampleRows(3, [
+      ['fails', 'echo no such role; exit 9', /no such role UNKNOWN The command exited with 9 even without lag/],
+      ['sends nothing', 'true', /UNKNOWN A run of the command sent no request/],
+      ['only reads', `${CLIENT} root`, /UNKNOWN No lag can affect the command/],
+    ] as const),
+  )('a program that %s is UNKNOWN after one run', async ([, script, said], context) => {
     const { run, read } = createProject(context)
     const ended = await run('--check', `echo run >> runs; ${script}`)
     context.expect([ended.code, read('runs')]).toEqual([2, 'run\n'])
@@ -148,22 +152,24 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
     ])
   })
 
-  test("OpenBao's rows replace Vault's", async (context) => {
-    const flags = '--dialect openbao --lags 60s --jobs 1 --json'
-    const { out } = await createProject(context).run(flags, `[ -n "$BAO_ADDR" ]; ${CLIENT} root writes`)
-    context
-      .expect(
-        JSON.parse(out)
-          .rows.slice(1)
-          .map((row) => [row.mitigation, row.stale_share]),
-      )
-      .toEqual([
-        ['none', 1],
-        ['disable-standby-reads', 0],
-        ['missing-header-forward', 0],
-        ['active-only', 0],
-      ])
-  })
+  leaveToLong(() =>
+    test("OpenBao's rows replace Vault's", async (context) => {
+      const flags = '--dialect openbao --lags 60s --jobs 1 --json'
+      const { out } = await createProject(context).run(flags, `[ -n "$BAO_ADDR" ]; ${CLIENT} root writes`)
+      context
+        .expect(
+          JSON.parse(out)
+            .rows.slice(1)
+            .map((row) => [row.mitigation, row.stale_share]),
+        )
+        .toEqual([
+          ['none', 1],
+          ['disable-standby-reads', 0],
+          ['missing-header-forward', 0],
+          ['active-only', 0],
+        ])
+    }),
+  )
 
   test('--baseline adds runs until it has decided, and fails a slower program', async (context) => {
     const { expect } = context

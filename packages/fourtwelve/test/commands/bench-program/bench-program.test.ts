@@ -7,6 +7,7 @@ import { ONLY_CLIENTS } from '../../scenarios.ts'
 
 const FILES = {
   'jobs.yaml': ONLY_CLIENTS,
+  './job': '#!/bin/sh\nvault login secret',
   'two.yaml': 'clusters: 2',
   'old.yaml': 'version: 1.9.0+ent\nlag: 2s',
   'file.json': JSON.stringify({ baseline_format: 2, workload: 'jobs.yaml', version: '2.1.0', seed: 1, rows: [] }),
@@ -16,6 +17,7 @@ const FILES = {
 
 test.each([
   ['jobs.yaml -- ./job', 'not both. If jobs.yaml describes the cluster, write --config jobs.yaml'],
+  ['./job', './job is a script. To time it, put it last, after --: fourtwelve bench -- ./job\n'],
   ['./script.sh', 'put it last, after --: fourtwelve bench -- ./script.sh\n'],
   ['python client.py password=secret', 'fourtwelve bench -- python ...\n'],
   ['jobs.yaml two.yaml', 'bench takes one file'],
