@@ -23,15 +23,21 @@ export interface Ending {
 export type LaunchResult = Ending | { readonly error: string }
 
 let stopCommand = (): void => undefined
+/**
+ * Node.js needs about 2 ms to start any child, which is no cost of the command. Only the quickest start so far is
+ * subtracted, because on a busy machine, the command can have run for a while when `startClient` returns.
+ */
+let quickestStartMs = Infinity
 
 async function launch({ words, env, timeoutMs }: Launch): Promise<LaunchResult> {
   const stopped = new Promise<null>((resolve) => (stopCommand = () => resolve(null)))
   const timer = setTimeout(stopCommand, timeoutMs)
   const began = performance.now()
   const client = startClient(words, env)
+  quickestStartMs = Math.min(quickestStartMs, performance.now() - began)
   try {
     const code = await Promise.race([client.exited, stopped])
-    const ms = performance.now() - began
+    const ms = performance.now() - began - quickestStartMs
     return { ms, code, output: await client.stop() }
   } catch (error) {
     if (!(error instanceof UserError)) throw error
