@@ -72,6 +72,18 @@ test('--over needs a file', async () => {
   expect((await command(['bench', '--over', 'lag=1s,2s'])).err).toContain('--over is only for a file')
 })
 
+test.each([
+  ['--over RETRIES=1,2 -- ./job', 'run bench once for each'],
+  ['--rate 5 -- ./job', '--jobs sets their number'],
+  ['a.yaml --dialect openbao', 'use --set dialect=NAME'],
+  ['a.yaml --jobs 5', 'use --rate or --set duration=TIME'],
+  ['a.yaml --only capacity', 'To choose rows, use --mitigation.'],
+  ['--check', '--check needs a file or a command'],
+])('the refusal of bench %s says what to do instead', async (words, advice) => {
+  const { code, err } = await command(['bench', ...words.split(' ')])
+  expect([code, err]).toEqual([4, expect.stringContaining(advice)])
+})
+
 const FIGURES = { p50Ms: 2, p95Ms: 8, p99Ms: 9, failed: 0, stale: 0, rejections: 0, forwarded: 0, walEntries: 0 }
 const ROW = { ...FIGURES, client: null, lag: '1s', lagLabel: '1s', standbys: 1, jobs: 1, activeRate: null, rate: null }
 

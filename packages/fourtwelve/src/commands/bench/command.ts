@@ -28,12 +28,12 @@ Examples:
   $ fourtwelve bench mine.yaml
   $ fourtwelve bench --config vault.yaml --lags 800ms -- python client.py
   $ fourtwelve bench mine.yaml --lags 50ms,3s --mitigation go,batch --csv
-  $ fourtwelve bench mine.yaml --mitigation none --over clients.ci.retry.max=2,4,8
+  $ fourtwelve bench mine.yaml --mitigation none --over network.client=1ms,10ms
   $ fourtwelve bench mine.yaml --by-client --check
   $ fourtwelve bench mine.yaml --baseline ../main --report bench.html
   $ fourtwelve bench --only capacity --standbys 4 --lags 400ms --reads 3
 
-With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation. It exits with 2 if the figures are not valid. --check exits with 3 if a row misses a threshold, or has failed jobs that the file does not allow for, and --baseline if a figure is worse.
+With a file, --lags and --standbys replace its values, and --rate replaces the rate of each client. \`compare --help\` lists the names for --mitigation, and \`sweep --over\` finds the fewest retries or the shortest pause. bench exits with 2 if the figures are not valid. --check exits with 3 if a row misses a threshold, or has failed jobs that the file does not allow for, and --baseline if a figure is worse.
 
 With a command after --, a job is one run of that command, and fails unless it exits with 0. The command gets the environment of \`fourtwelve exec\`, and no input. The rows are the mitigations that need no change to it, at the lag of --config or at 100ms, after a row without lag. Each row has at least 10 runs, unless you set --jobs. Every run starts with the data that --setup has left. It exits with 2 if the command fails without lag, sends no request, or only reads. What the command writes to ~/.vault-token and to Terraform's state is undone: see docs/guides/your-files.md.
 
@@ -63,6 +63,22 @@ const USED_BY: Readonly<Record<string, readonly ((typeof TABLE_NAMES)[number] | 
   ...Object.fromEntries(listProgramOptions().map((option) => [option.name(), [PROGRAM] as const])),
 }
 
+/** Says what to do instead, if a flag is refused with a file or with a command. */
+const ALTERNATIVES: Readonly<Record<typeof FILE | typeof PROGRAM, Readonly<Record<string, string>>>> = {
+  [FILE]: {
+    only: 'To choose rows, use --mitigation.',
+    jobs: 'To change the number of jobs, use --rate or --set duration=TIME.',
+    dialect: 'To choose the server, use --set dialect=NAME.',
+    balancer: "A client's `routing` in the file imitates the load balancer.",
+    setup: 'The file creates its data with `given`.',
+  },
+  [PROGRAM]: {
+    only: 'To choose rows, use --mitigation.',
+    over: "To try values of your program's own setting, run bench once for each. --lags and --standbys take lists.",
+    rate: 'The runs follow each other, and --jobs sets their number.',
+  },
+}
+
 export function addBenchCommand(program: Command, { io, finish }: CommandContext): void {
   const command = program
     .command('bench')
@@ -80,7 +96,10 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .option('--over <path=values>', 'with a file: rows for each value of a path of --set (repeatable)', readAxis)
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--by-client', 'with a file: give each client its own rows')
-    .option('--check', 'judge every row by its failed jobs and the thresholds')
+    .option(
+      '--check',
+      "with a file or a command: fail if jobs fail or read stale values, or miss the file's thresholds",
+    )
     .addOption(
       new Option(
         '--only <list>',
@@ -119,7 +138,9 @@ const listUnusedFlags = (command: Command, chosen: ReadonlySet<string>): readonl
     if (users === undefined || command.getOptionValueSource(option.attributeName()) !== 'cli') return []
     const purpose =
       chosen.has(FILE) && users.some((user) => user !== PROGRAM) ? 'bench without a file' : joinWords(users)
-    const advice = option.name() === 'only' ? ' To choose rows, use --mitigation.' : ''
+    const own = ([FILE, PROGRAM] as const).find((one) => chosen.has(one))
+    const alternative = own === undefined ? undefined : ALTERNATIVES[own][option.name()]
+    const advice = alternative === undefined ? '' : ` ${alternative}`
     return users.some((user) => chosen.has(user)) ? [] : `${option.long} is only for ${purpose}: remove it.${advice}`
   })
 

@@ -37,7 +37,10 @@ export async function benchFixedJob(
   { onStage, onRows }: BenchDeps,
   io: Io,
 ): Promise<Outcome> {
-  if (others.check === true) throw new UserError('--check needs a file, as in: bench mine.yaml --check')
+  if (others.check === true)
+    throw new UserError(
+      '--check needs a file or a command, as in `bench mine.yaml --check` or `bench --check -- ./job.sh`',
+    )
   if (sizes.length > 1) throw new UserError(`--standbys ${sizes.join(',')}: give one number, or add a file`)
   const [standbys] = sizes
   const flags = { ...others, ...(standbys !== undefined && { standbys }) }
