@@ -23,6 +23,14 @@ export function systemError(error: unknown): string {
   return SYSTEM_ERRORS[code] ?? (error instanceof Error ? error.message : String(error))
 }
 
+/** Explains why the first word of a user's command has not started. The value of a variable may be a secret. */
+export function describeFailedStart(file: string, error: unknown): string {
+  const variable = /^\w+=/.exec(file)?.[0]
+  return variable === undefined
+    ? `${file} cannot be started: ${systemError(error)}`
+    : `${variable}... cannot be started: no shell runs the command, so write env before the variable`
+}
+
 /** Returns the result of `attempt`, or `fallback` if it throws. Use it only where the cause does not matter. */
 export function tryOr<const Fallback, Result>(fallback: Fallback, attempt: () => Result): Result | Fallback {
   try {

@@ -4,7 +4,7 @@
  */
 
 export { showControlCharacters } from './control-characters.ts'
-export { systemError, tryOr, UserError } from './errors.ts'
+export { describeFailedStart, systemError, tryOr, UserError } from './errors.ts'
 export { exactJson } from './exact-json.ts'
 export { readJson, tryJson } from './input/read-json.ts'
 export {

@@ -6,7 +6,7 @@
  * an open file) has ended too. Windows has no process groups, so a process that outlives the command keeps running.
  */
 
-import { systemError, UserError } from '@fourtwelve/text'
+import { describeFailedStart, UserError } from '@fourtwelve/text'
 import spawn from 'cross-spawn'
 import { closeSync } from 'node:fs'
 import { constants } from 'node:os'
@@ -102,7 +102,7 @@ function startProcess([file, ...rest]: Words, env: NodeJS.ProcessEnv, shell: boo
   const stopWatching = killIfOrphaned(child.pid)
   return {
     exited: new Promise((resolve, reject) => {
-      child.once('error', (error) => reject(new UserError(`${file} cannot be started: ${systemError(error)}`)))
+      child.once('error', (error) => reject(new UserError(describeFailedStart(file, error))))
       child.once('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']))
     }),
     isAlive: () => isRunning() || (process.platform === 'linux' ? tree.hasSurvivors() : child.exitCode === 0),

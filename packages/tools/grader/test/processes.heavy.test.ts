@@ -28,6 +28,12 @@ function readOrEmpty(file: string): string {
   }
 }
 
+test('a variable in place of the program gets advice, without its value', async () => {
+  const started = startClient(['PASSWORD=hunter2', 'true'], process.env)
+  await expect(started.exited).rejects.toThrow(/^PASSWORD=\.{3} cannot be started: .* write env before the variable$/)
+  await started.stop()
+})
+
 test('a program that cannot be started is an error of the user', async () => {
   const started = startClient(['fourtwelve-absent'], process.env)
   await expect(started.exited).rejects.toThrow('fourtwelve-absent cannot be started')

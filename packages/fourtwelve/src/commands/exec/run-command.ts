@@ -1,7 +1,7 @@
 /** Runs the user's command for `fourtwelve exec`, attached to the user's terminal, and forwards signals to it. */
 
 import { createMarker, trackProcessTree, type ProcessTree } from '@fourtwelve/grader/process-tree'
-import { systemError, UserError } from '@fourtwelve/text'
+import { describeFailedStart, UserError } from '@fourtwelve/text'
 import spawn from 'cross-spawn'
 import { constants } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -47,7 +47,7 @@ export async function runCommand(
   })
   try {
     const code = await new Promise<number>((resolve, reject) => {
-      child.once('error', (error) => reject(new UserError(`${file} cannot be started: ${systemError(error)}`)))
+      child.once('error', (error) => reject(new UserError(describeFailedStart(file, error))))
       child.once('exit', (own, by) => resolve(own ?? codeOfSignal(by ?? 'SIGKILL')))
     })
     // If Ctrl-C ended the command, this process gets the same signal at about the same time. Wait for its delivery
