@@ -1,7 +1,7 @@
 /** Chance and noise leave a change undecided. */
 
 import { decideResult } from '@fourtwelve/checker'
-import { compareWithBaseline, SAMPLED_PERCENTS } from '@fourtwelve/verdict'
+import { compareMeasured, compareWithBaseline, SAMPLED_PERCENTS } from '@fourtwelve/verdict'
 import { expect, test } from 'vitest'
 
 const writeTimes = (findTime: (percent: number) => number | null) => ({
@@ -110,4 +110,13 @@ test.each([
   [SLOWER, 'threshold-missed'],
 ])('the simulations decide a live run that is not valid (%#)', (simulated, verdict) => {
   expect(compare({}, { valid: false }, simulated).verdict).toBe(verdict)
+})
+
+test.each([
+  [['command'], 'Both results need 500 jobs for the p99.'],
+  [['a', 'b'], 'For a, both results need 500 jobs for the p99. For b, both results need 500 jobs for the p99.'],
+])('a percentile that lacks jobs names its client only if there are several: %j', (clients, text) => {
+  const side = { origin, samples: new Map(clients.map((client) => [client, SAMPLE])) }
+  const { findings } = compareMeasured(side, side, { tolerances: { common: 0.1, byFigure: {} }, edits: [], advice: '' })
+  expect(findings.map((one) => one.text)).toEqual([`Not all was compared. ${text}`])
 })

@@ -89,8 +89,8 @@ export function compareMeasured(
     const own = from.jobs > 0 && to.jobs > 0 ? compareClient(client, from, to, options) : []
     changes.push(...own)
     const lacking = PERCENTILES.filter(({ figure }) => !own.some((change) => change.figure === figure))
-    const needs = joinWords(lacking.map(({ figure, jobs }) => `${jobs} for the ${FIGURES[figure].flag}`))
-    const text = `${client} has too few jobs: both runs need ${needs}.`
+    const needs = joinWords(lacking.map(({ figure, jobs }) => `${jobs} jobs for the ${FIGURES[figure].flag}`))
+    const text = `${clients.length > 1 ? `For ${client}, both` : 'Both'} results need ${needs}.`
     // A percentile without enough jobs leaves the result open only if it is the median, or has its own tolerance.
     const isNeeded = lacking.some(
       ({ figure }) => figure === 'job_time_p50_ms' || Number.isFinite(tolerances.byFigure[figure]),
