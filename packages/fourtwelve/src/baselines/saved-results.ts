@@ -18,6 +18,8 @@ export interface SavedRun {
   readonly simulated?: Samples<SavedSample> | undefined
   /** A run of a real cluster or of a program has no source, but names what it has measured. */
   readonly setup?: Readonly<Record<string, string>>
+  /** An empty program has taken this long between the runs of the user's program. */
+  readonly calibrationMs?: number
 }
 
 export interface SavedFile extends NamedFile {
@@ -206,7 +208,13 @@ const programResult = origin
     seed: z.null(),
     workload: text,
     settings: z.record(text, text),
-    rows: z.array(benchRow.pick({ mitigation: true, lag: true, standbys: true, sample: true })).min(1),
+    rows: z
+      .array(
+        benchRow
+          .pick({ mitigation: true, lag: true, standbys: true, sample: true })
+          .extend({ calibration_ms: z.number().positive() }),
+      )
+      .min(1),
   })
   .transform(({ workload, settings, rows, ...measured }): SavedFile => {
     const { version, seed, date, machine } = measured
@@ -216,6 +224,7 @@ const programResult = origin
       flags: undefined,
       samples: new Map([[PROGRAM_CLIENT, row.sample]]),
       setup: settings,
+      calibrationMs: row.calibration_ms,
     }))
     return { path: workload, name: null, hasClients: true, source: undefined, runs }
   })

@@ -227,4 +227,8 @@ test('the rows of --over are checked by themselves, and each finds its own saved
   const { findings } = await bench(`--mitigation none --over ${path}=n1,n0 --baseline main.json`)
   // A row that was paired with the other value would report the changed node.
   expect(findings.filter(({ code, text }) => code === 'scenario-changed' || text.includes('no such row'))).toEqual([])
+  const fewer = await bench(`--mitigation none --over ${path}=n0 --baseline main.json`)
+  expect(fewer.findings.map(({ text }) => text)).toContain(
+    'Not compared: 1 row of the baseline that this run lacks, with none.',
+  )
 })

@@ -1,5 +1,6 @@
 /** Compares the runs of `bench FILE` with a baseline. */
 
+import type { Finding } from '@fourtwelve/checker'
 import { sumBy } from '@fourtwelve/protocol'
 import { describeLagPlan } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
@@ -24,6 +25,7 @@ import type { Io } from '../../terminal/io.ts'
 import { countTraffic } from './count-traffic.ts'
 import type { BenchFlags } from './outcome.ts'
 import type { Plan, PlannedRow } from './plan-rows.ts'
+import { listUnmeasured } from './row-findings.ts'
 
 /** Says what a planned row is compared with. */
 export interface RowBaseline {
@@ -57,6 +59,7 @@ export async function planBaselines(
   flags: BenchFlags,
   plan: Plan,
   origin: Origin,
+  onFinding: (finding: Finding) => void,
 ): Promise<readonly RowBaseline[]> {
   readTolerances(flags)
   if (flags.baseline === undefined) return []
@@ -74,7 +77,9 @@ export async function planBaselines(
       rows.map(async (row) => planLiveRun(await loadFileSide(partner, row.flags, origin, readText), row)),
     )
   const matches = rows.map((row) => findSavedRun(row, rows, partner.runs))
-  const severity = partner.runs.every((run) => matches.includes(run)) && matches.some(Boolean) ? 'note' : 'inconclusive'
+  const unmeasured = partner.runs.filter((run) => !matches.includes(run))
+  for (const finding of listUnmeasured(unmeasured)) onFinding(finding)
+  const severity = unmeasured.length === 0 && matches.some(Boolean) ? 'note' : 'inconclusive'
   const unmatched = skipComparison(`${flags.baseline} has no such row. Save it with the same flags.`, severity)
   return Promise.all(
     matches.map(async (run) => ({

@@ -38,6 +38,7 @@ interface RowSample {
   readonly simulated_sample: Sample | null
   readonly client_samples: Readonly<Record<string, Sample>>
   readonly flags: SourceFlags
+  readonly calibration_ms: number | undefined
   readonly baseline: BaselineComparison | undefined
 }
 

@@ -49,10 +49,10 @@ export async function benchOwnJobs(
   const { scenario } = plan
   for (const row of plan.rows) checkLiveTime(row.scenario, 'shorten it, as with --set duration=1m')
   const origin = findOrigin(scenario.seed, true)
-  const baselines = await planBaselines(file, flags, plan, origin)
+  const findings = [...plan.findings]
+  const baselines = await planBaselines(file, flags, plan, origin, (finding) => findings.push(finding))
   const comparisons = new Map<Samples, Compared>()
   const rows: MeasuredRow[] = []
-  const findings = [...plan.findings]
   let unmet: readonly Unmet[] = []
   const summarize = (): Outcome => ({
     ...summarizeRows(

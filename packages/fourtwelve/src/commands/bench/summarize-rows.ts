@@ -38,6 +38,8 @@ export interface MeasuredRow extends FileRow {
   /** These are the samples of each client of the row's run. */
   readonly samples: Samples
   readonly flags: SourceFlags
+  /** An empty program has taken this long between the runs of the user's program. */
+  readonly calibrationMs?: number | undefined
 }
 
 export interface Measured extends Pick<Outcome, 'origin' | 'notApplicable' | 'command'> {
@@ -128,6 +130,7 @@ export function summarizeRows(measured: Measured, flags: BenchFlags, io: Io): Ou
       simulated_sample: row.simulated,
       client_samples: listClientSamples(row.samples),
       flags: row.flags,
+      calibration_ms: row.calibrationMs,
       baseline: selectClient(comparisons.get(row.samples)?.comparison, row.client),
     })),
     whyInvalid,

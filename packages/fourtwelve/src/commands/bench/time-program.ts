@@ -15,6 +15,7 @@ import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { describeSettings, readProgramBaseline } from './program/compare-runs.ts'
 import {
   describeIgnoredErrors,
+  findCalibration,
   listHarmedJobs,
   sampleJobs,
   summarizeRuns,
@@ -38,7 +39,8 @@ export async function benchProgram(
 ): Promise<Outcome> {
   const plan = planClusters(flags, io)
   const { reference, groups } = plan
-  const compare = await readProgramBaseline(flags, io)
+  const planned = [reference, ...groups.flat()]
+  const baseline = await readProgramBaseline(flags, planned.map(describeRow), io)
   const origin = findOrigin(null, true)
   const behindStatus = dialectOf(reference.served.config).behind.status
   const secrets = { given: reference.served.given, variables: {}, env: io.env }
@@ -59,17 +61,18 @@ export async function benchProgram(
       ...summarizeRuns(jobs, sample),
       check: isChecked ? decideResult(harm) : undefined,
       sample,
+      calibrationMs: findCalibration(jobs),
       simulated: null,
       samples: new Map([null, PROGRAM_CLIENT].map((client) => [client, sample])),
       flags: NO_FLAGS,
     }
-    const compared = compare?.(measured, origin, describeSettings(mask.program, flags, reference))
+    const compared = baseline?.compare(measured, origin, describeSettings(mask.program, flags, reference))
     return { row: measured, compared, remark, hasMissedLag: hasLag(row) && !jobs.some(({ hasMetLag }) => hasMetLag) }
   }
 
   const summarize = (): Outcome => {
     const mask = createMask()
-    const all = [reference, ...groups.flat()].filter((row) => runs.has(row)).map((row) => measure(row, mask))
+    const all = planned.filter((row) => runs.has(row)).map((row) => measure(row, mask))
     const rows = all.map(({ row }) => row)
     const outcome = summarizeRows(
       {
@@ -78,7 +81,12 @@ export async function benchProgram(
         comparisons: new Map<Samples, Compared>(
           all.flatMap(({ row, compared }) => (compared === undefined ? [] : [[row.samples, compared]])),
         ),
-        findings: [...plan.findings, ...(unusable === undefined ? [] : [unusable]), ...listMissedLags(all)],
+        findings: [
+          ...plan.findings,
+          ...(baseline?.findings ?? []),
+          ...(unusable === undefined ? [] : [unusable]),
+          ...listMissedLags(all),
+        ],
         remarks: all.flatMap(({ row, remark }) =>
           listFindings('ignored-error', 'warning', remark && `${labelRun(row, rows)}: ${remark}`),
         ),
@@ -117,9 +125,9 @@ export async function benchProgram(
           const [first = reference] = groups[at] ?? []
           announce(at + 2, `${detail} at a lag of ${labelLag(first.served.lag)}`)
         },
-        onJob(row, job) {
+        onJob(row, job, calibrationMs) {
           const { output: _, ...counted } = job
-          getOrCreate(runs, row, () => []).push(counted)
+          getOrCreate(runs, row, () => []).push({ ...counted, calibrationMs })
           if (job.code !== 0) failure ??= { where: `A run of ${row.name} at ${labelLag(row.served.lag)}`, job }
           onRows(summarize)
         },

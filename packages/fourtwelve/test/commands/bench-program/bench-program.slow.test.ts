@@ -177,8 +177,10 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
     const flags = '--lags 0 --mitigation none --json --jobs'
     const script = `curl -sf -d '{"password":"pw"}' $VAULT_ADDR/v1/auth/userpass/login/ci`
     const saved = JSON.parse((await run(`${flags} 10`, script)).out)
+    expect(saved.rows[0].calibration_ms).toBeGreaterThan(0)
     // The saved times are replaced, so that the verdict does not depend on the machine.
     const saveWith = (median: number) => {
+      saved.rows[0].calibration_ms = 1
       const times = saved.rows[0].sample.job_time_ms
       for (const name of Object.keys(times)) times[name] = Number(name.slice(1)) <= 50 ? median : 60_000
       write('base.json', JSON.stringify(saved))
@@ -187,13 +189,14 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
     const same = await run(`${flags} 2 --baseline base.json`, script)
     expect([same.code, JSON.parse(same.out).rows[0].jobs]).toEqual([0, 10])
     // Half of the earlier runs were slower, so ten runs cannot decide.
-    saveWith(0.1)
+    saveWith(0)
     const slower = await run(`${flags} 10 --baseline base.json`, `sleep 0.01; ${script}`)
     expect([slower.code, slower.said]).toEqual([3, expect.stringMatching(/Worse than the baseline.* job time p50/)])
     expect(slower.said).toContain('Changed since the baseline: the command.')
     expect(JSON.parse(slower.out).rows[0].jobs).toBeGreaterThan(10)
     const other = await run(`--lags 0 --standbys 2 --mitigation none --jobs 1 --baseline base.json`, script)
     expect([other.code, other.said]).toEqual([2, expect.stringContaining('base.json has no such row')])
+    expect(other.said).toContain('1 row of the baseline that this run lacks, with none.')
   })
 })
 

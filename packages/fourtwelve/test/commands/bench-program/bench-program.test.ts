@@ -1,6 +1,8 @@
-/** The mistakes that `bench -- COMMAND` refuses before it starts anything. */
+/** The mistakes that `bench -- COMMAND` refuses before it starts anything, and its comparison with a baseline. */
 
 import { expect, test } from 'vitest'
+import { readProgramBaseline } from '../../../dist/commands/bench/program/compare-runs.js'
+import { sampleJobs } from '../../../dist/commands/bench/program/job-figures.js'
 import { planClusters } from '../../../dist/commands/bench/program/plan-clusters.js'
 import { command, memoryIo } from '../../memory-io.ts'
 import { ONLY_CLIENTS } from '../../scenarios.ts'
@@ -55,4 +57,27 @@ test("the configuration gives the lag, and its version rules out a mitigation's 
   expect(JSON.stringify(groups[0][0].served.lag)).toContain('2000000')
   expect(JSON.stringify(reference.served.lag)).not.toContain('2000000')
   expect(notApplicable).toEqual({ 'new-token-forwarding': expect.stringContaining('1.10 or later') })
+})
+
+const TRAFFIC = { code: 0, isStale: false, forwarded: 0, activeRequests: 1, rejections: 0 }
+const sampleTime = (ms: number) => sampleJobs(Array.from({ length: 20 }, () => ({ ...TRAFFIC, ms })))
+
+// The baseline's program has taken 50 ms, and its calibration 30 ms.
+test.each([
+  ['a slower program', 150, 33, 'threshold-missed', 'Worse than the baseline'],
+  ['a busy machine', 150, 75, 'inconclusive', 'This machine is slower than when'],
+  ['a much slower program on a busy machine', 1000, 75, 'threshold-missed', 'Worse than the baseline'],
+  ['a busy machine that the program does not feel', 52, 75, 'note', 'too few jobs'],
+  ['a baseline from a busy machine', 50, 15, 'inconclusive', 'much slower when base.json was saved'],
+])('--baseline recognizes %s', async (_, ms, calibrationMs, severity, text) => {
+  const row = { mitigation: 'none', lag: '0s', standbys: 1, sample: sampleTime(50), calibration_ms: 30 }
+  const origin = { version: '2.1.0', seed: null }
+  const saved = JSON.stringify({ ...origin, program_format: 1, workload: 'true', settings: {}, rows: [row] })
+  const { compare } = await readProgramBaseline(
+    { baseline: 'base.json' },
+    [],
+    memoryIo({ files: { 'base.json': saved } }),
+  )
+  const { findings } = compare({ ...row, name: 'none', sample: sampleTime(ms), calibrationMs }, origin, {})
+  expect(findings[0]).toMatchObject({ severity, text: expect.stringContaining(text) })
 })

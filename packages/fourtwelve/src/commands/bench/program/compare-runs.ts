@@ -1,23 +1,55 @@
 /** Compares the rows of a program with those of a saved `--json`. No simulation can repeat them. */
 
-import type { FileRow } from '@fourtwelve/benchmark'
-import { compareMeasured, skipComparison, type Compared, type Origin, type Samples } from '@fourtwelve/verdict'
+import type { Finding } from '@fourtwelve/checker'
+import {
+  compareMeasured,
+  listUnsupportedPercents,
+  skipComparison,
+  type Compared,
+  type Origin,
+  type SavedSample,
+} from '@fourtwelve/verdict'
 import { findPartners } from '../../../baselines/find-partners.ts'
+import { PROGRAM_CLIENT } from '../../../baselines/program-format.ts'
+import type { SavedRun } from '../../../baselines/saved-results.ts'
 import { readTolerances } from '../../../inputs/baseline.ts'
 import type { Io } from '../../../terminal/io.ts'
+import { listUnmeasured } from '../row-findings.ts'
+import type { MeasuredRow } from '../summarize-rows.ts'
 import { PROGRAM_NOISE_MS } from './job-figures.ts'
 import type { ClusterRow } from './plan-clusters.ts'
 import type { ProgramFlags } from './program-options.ts'
 
 type Settings = Readonly<Record<string, string>>
 
+type RowKeys = Pick<MeasuredRow, 'name' | 'lag' | 'standbys'>
+
 type CompareRow = (
-  row: Pick<FileRow, 'name' | 'lag' | 'standbys'> & { readonly samples: Samples },
+  row: RowKeys & Pick<MeasuredRow, 'sample' | 'calibrationMs'>,
   origin: Origin,
   settings: Settings,
 ) => Compared
 
-const ADVICE = 'Save the baseline with more --jobs, or raise --tolerance.'
+interface ProgramBaseline {
+  readonly compare: CompareRow
+  readonly findings: readonly Finding[]
+}
+
+const ADVICE = {
+  chance: 'Save the baseline with more --jobs, or raise --tolerance.',
+  busy: 'This machine is slower than when the baseline was saved, so repeat this when it is quiet.',
+}
+/** From this ratio of two calibrations on, the machine counts as busy during the slower one. */
+const BUSY_RATIO = 1.5
+
+/**
+ * Returns the rise of a time that a slower machine can explain. `slowdown` is the ratio of the calibrations. It is
+ * squared, because a program and its cluster have many threads, and suffer more from a busy machine than an empty one.
+ */
+function explainRise({ jobs, job_time_ms: times }: SavedSample, slowdown: number): number {
+  const percents = [50, 95, 99].filter((percent) => !listUnsupportedPercents(jobs).includes(percent))
+  return Math.max(...percents.map((percent) => times[`p${percent}`] ?? 0)) * Math.max(0, slowdown ** 2 - 1)
+}
 
 /** A comparison names those of these settings that differ from the baseline's. `program` must be masked. */
 export const describeSettings = (program: string, flags: ProgramFlags, { served, balancer }: ClusterRow): Settings => ({
@@ -29,21 +61,41 @@ export const describeSettings = (program: string, flags: ProgramFlags, { served,
   token: flags.token === false ? 'none' : 'root',
 })
 
+const isSameRow = ({ keys }: SavedRun, { name, lag, standbys }: RowKeys): boolean =>
+  [name, lag, standbys].every((key, at) => key === keys[at])
+
 /** Returns null without `--baseline`. Throws UserError unless the baseline is the result of a program. */
-export async function readProgramBaseline(flags: ProgramFlags, io: Io): Promise<CompareRow | null> {
+export async function readProgramBaseline(
+  flags: ProgramFlags,
+  planned: readonly RowKeys[],
+  io: Io,
+): Promise<ProgramBaseline | null> {
   const tolerances = { ...readTolerances(flags), slackMs: PROGRAM_NOISE_MS }
   const { baseline } = flags
   if (baseline === undefined) return null
   const [partner] = await findPartners(baseline, 'program', [{ path: '', name: null, hasClients: true }], io.readText)
   const saved = partner !== undefined && 'runs' in partner ? partner.runs : []
-  return ({ name, lag, standbys, samples }, origin, settings) => {
-    const earlier = saved.find(({ keys }) => [name, lag, standbys].every((key, at) => key === keys[at]))
+  const compare: CompareRow = ({ sample, calibrationMs, ...row }, origin, settings) => {
+    const earlier = saved.find((run) => isSameRow(run, row))
     if (earlier === undefined) return skipComparison(`${baseline} has no such row. Save it with the same flags.`)
     const edits = Object.entries(settings).flatMap(([key, value]) => {
       const before = earlier.setup?.[key] ?? value
       if (before === value) return []
       return key === 'command' ? 'the command' : `${key}: ${before} to ${value}`
     })
-    return compareMeasured(earlier, { origin, samples }, { tolerances, edits, advice: ADVICE, ignoresOutliers: true })
+    const before = earlier.samples.get(PROGRAM_CLIENT)
+    if (before === undefined || earlier.calibrationMs === undefined || calibrationMs === undefined)
+      throw new Error('each row of a compared program has a sample and a calibration')
+    const slowdown = calibrationMs / earlier.calibrationMs
+    // The baseline of a busy machine would hide a slower program, and has fewer 412s than a quiet machine gets.
+    if (slowdown <= 1 / BUSY_RATIO)
+      return skipComparison(
+        `This machine was much slower when ${baseline} was saved. Save it again on a quiet machine.`,
+      )
+    const noisy = { ...sample, noise_ms: sample.noise_ms + explainRise(before, slowdown) }
+    const advice = slowdown >= BUSY_RATIO ? ADVICE.busy : ADVICE.chance
+    const after = { origin, samples: new Map([[PROGRAM_CLIENT, noisy]]) }
+    return compareMeasured(earlier, after, { tolerances, edits, advice, ignoresOutliers: true })
   }
+  return { compare, findings: listUnmeasured(saved.filter((run) => !planned.some((row) => isSameRow(run, row)))) }
 }

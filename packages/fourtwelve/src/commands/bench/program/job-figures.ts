@@ -10,7 +10,7 @@ import type { Job } from './run-jobs.ts'
 /** The start of a process varies by this much between two benchmarks, so a smaller rise of a time is accepted. */
 export const PROGRAM_NOISE_MS = 5
 
-export type CountedJob = Omit<Job, 'output'>
+export type CountedJob = Omit<Job, 'output'> & { readonly calibrationMs: number | null }
 
 const hasFailed = ({ code }: CountedJob): boolean => code !== 0
 /** As in a scenario, a failed job does not also count as stale. */
@@ -39,6 +39,13 @@ export function sampleJobs(jobs: readonly CountedJob[]): Sample {
     noise_ms: PROGRAM_NOISE_MS,
     noise_share: 0,
   }
+}
+
+/** Returns the median time of the empty program that ran between these jobs, or undefined if it did not run. */
+export function findCalibration(jobs: readonly CountedJob[]): number | undefined {
+  const times = Float64Array.from(jobs.flatMap(({ calibrationMs }) => calibrationMs ?? [])).sort()
+  const median = findPercentile(times, 50)
+  return median === undefined ? undefined : Number(median.toFixed(2))
 }
 
 type JobFigures = Omit<FileRow, 'name' | 'check' | 'standbys' | 'lag' | 'lagLabel' | 'lagMs'>

@@ -20,6 +20,7 @@ export interface ProgramFlags extends BaselineFlags {
   readonly jobs?: number
   readonly set?: readonly Setting[]
   readonly check?: true
+  readonly json?: true
   readonly strict?: true
   readonly verbose?: true
   readonly config?: string

@@ -35,6 +35,8 @@ export interface RunningRow {
 
 export interface Runner {
   readonly reference: RunningRow
+  /** Returns the milliseconds that an empty program takes, which show how fast the machine is at the moment. */
+  calibrate(): Promise<number>
   /** The clusters of these rows run until the promise of `use` settles. */
   withRows(rows: readonly ClusterRow[], use: (running: readonly RunningRow[]) => Promise<void>): Promise<void>
 }
@@ -71,6 +73,10 @@ export async function withRunner(options: RunnerOptions, use: (runner: Runner) =
   const launcher = startLauncher(signal)
   const undo: (() => void)[] = []
   let started = 0
+  const calibrate = async (): Promise<number> => {
+    const env = { ...io.env, NODE_OPTIONS: undefined }
+    return (await launcher.run({ words: [process.execPath, '-e', '0'], env, timeoutMs: TIMEOUT_MS_DEFAULT })).ms
+  }
 
   const withRowCluster = (row: ClusterRow, tlsCert: string | undefined, useCluster: UseCluster): Promise<void> => {
     signal.throwIfAborted()
@@ -135,7 +141,7 @@ export async function withRunner(options: RunnerOptions, use: (runner: Runner) =
           : withRowCluster(row, tlsCert, (cluster) =>
               withRows(rest, (others) => useRows([prepare(row, cluster), ...others])),
             )
-      await use({ reference: prepare(plan.reference, first), withRows })
+      await use({ reference: prepare(plan.reference, first), withRows, calibrate })
     } finally {
       await setup?.stop()
     }

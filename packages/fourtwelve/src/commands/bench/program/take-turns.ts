@@ -37,7 +37,8 @@ interface TurnOptions {
   readonly flags: ProgramFlags
   readonly now: () => number
   readonly onStage: (group: number, detail: string) => void
-  readonly onJob: (row: ClusterRow, job: Job) => void
+  /** `calibrationMs` is the calibration of the job's round. It is null unless the result is saved or compared. */
+  readonly onJob: (row: ClusterRow, job: Job, calibrationMs: number | null) => void
   /** Returns those of the rows whose comparison with the baseline needs further runs. */
   readonly listUndecided: (rows: readonly ClusterRow[]) => readonly ClusterRow[]
 }
@@ -46,7 +47,7 @@ export const describeEnding = ({ code }: Pick<Job, 'code'>, timeoutMs: number = 
   code === null ? `was stopped by --timeout after ${formatDuration(milliseconds(timeoutMs))}` : `exited with ${code}`
 
 /** Throws UnusableProgram as soon as a run shows that the figures would say nothing about lag. */
-export async function runInTurns({ reference, withRows }: Runner, options: TurnOptions): Promise<void> {
+export async function runInTurns({ reference, withRows, calibrate }: Runner, options: TurnOptions): Promise<void> {
   const { plan, flags, now, onStage, onJob, listUndecided } = options
   const run = async (running: RunningRow): Promise<Job> => {
     let job = await running.runJob()
@@ -67,8 +68,10 @@ export async function runInTurns({ reference, withRows }: Runner, options: TurnO
     throw new UnusableProgram('no-requests', text, job)
   }
   const runRound = async (rows: readonly RunningRow[], round: number): Promise<void> => {
+    const calibrationMs = flags.json === true || flags.baseline !== undefined ? await calibrate() : null
     // The order is reversed in every other round, so that no row always follows the same one.
-    for (const running of round % 2 === 0 ? rows : rows.toReversed()) onJob(running.row, await run(running))
+    for (const running of round % 2 === 0 ? rows : rows.toReversed())
+      onJob(running.row, await run(running), calibrationMs)
   }
 
   const first = await run(reference)
