@@ -53,7 +53,8 @@ const withoutYamlWriter: Plugin = {
 
 /**
  * This Vite plugin removes zod's conversion to JSON Schema, which only the command `schema` uses, and deprecated
- * methods such as `z.string().email()`, which keep the checks of all string formats in a bundle.
+ * methods such as `z.string().email()`, which keep the checks of all string formats in a bundle. It also removes zod's
+ * intersections, which no schema has, and its compiler, because the pages' Content Security Policy forbids its code.
  */
 const withoutUnusedZod: Plugin = {
   name: 'without-unused-zod',
@@ -63,6 +64,8 @@ const withoutUnusedZod: Plugin = {
       code
         .replaceAll(/^ {4}\w+\(params\) \{\n *return this\.check\(core\._\w+\(Zod\w+, params\)\);\n {4}\},$/gm, '')
         .replaceAll(/^ *inst\._zod\.processJSONSchema = .*;$/gm, '')
+        .replace('return intersection(this, arg);', '')
+        .replace('core.$ZodObjectJIT.init', 'core.$$ZodObject.init')
         .replaceAll(/create\w*JSONSchemaMethod\(this, [^)]*\)/g, 'undefined'),
   },
 }
