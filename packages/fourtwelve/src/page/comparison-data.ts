@@ -36,6 +36,7 @@ import {
   describeSetup,
   describeWholeLag,
   comparisonJson,
+  showsMiss,
   type ComparisonReport,
 } from '@fourtwelve/report'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
@@ -92,6 +93,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
         .join(' ')
         .trim(),
       limit: row.verdict === 'unconfirmed' ? 'unconfirmed' : neverFails(results[at]) ? 'any' : row.holds_up_to_ms,
+      missesThreshold: row.wrong_share === 0 && results[at] !== undefined && showsMiss(results[at], scenario),
       picture:
         recorded[at] === undefined
           ? null

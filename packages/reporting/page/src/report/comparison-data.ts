@@ -108,6 +108,8 @@ export interface ComparedRow extends RowFigures {
   readonly cost: string
   /** The lag up to which the row's figures that are 0 remain 0. */
   readonly limit: Limit
+  /** No job of the row has failed or read a stale value, but the row misses a threshold of the file. */
+  readonly missesThreshold?: boolean
   /** The timeline of one job, which is the same job in every row, or null if the command recorded none for this row. */
   readonly picture: RowPicture | null
   readonly curve: readonly CurvePoint[]

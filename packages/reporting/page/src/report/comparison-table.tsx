@@ -127,6 +127,11 @@ function Row({ row, state, width }: RowProps): JSX.Element {
           <span class="title">{mitigation}</span>
           {isRecommended ? <Badge advice={advice} /> : null}
           {mitigation === 'none' ? <span class="badge zero">today</span> : null}
+          {row.missesThreshold === true && state.isAsCompared.value ? (
+            <span class="subtitle">
+              <b class="old">! misses a threshold</b>
+            </span>
+          ) : null}
           <span class="subtitle">{phrase}</span>
           {row.code.length === 0 ? (
             <code>{mitigation === 'none' ? '' : change}</code>
