@@ -29,10 +29,13 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.stop())
 
-/** Returns the saved result, as if each job had taken this long. */
+/** With only 12 jobs in both samples, the stalls of a busy machine would leave even a large rise undecided. */
+const QUIET = { valid: true, jobs: 1000, noise_ms: 2, noise_share: 0 }
+
+/** Returns the saved result, as if many jobs had each taken this long on a quiet machine. */
 function withTime(ms: number): string {
   const result = JSON.parse(saved)
-  const { job_time_ms: times } = result.client_samples.web
+  const { job_time_ms: times } = Object.assign(result.client_samples.web, QUIET)
   for (const key of Object.keys(times)) times[key] = ms
   return JSON.stringify(result)
 }
