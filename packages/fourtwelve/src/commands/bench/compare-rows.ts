@@ -1,8 +1,6 @@
 /** Compares the runs of `bench FILE` with a baseline. */
 
 import type { Finding } from '@fourtwelve/checker'
-import { sumBy } from '@fourtwelve/protocol'
-import { describeLagPlan } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
 import {
@@ -23,6 +21,7 @@ import { checkGiven } from '../../inputs/workload.ts'
 import { runLive } from '../../runners/live-run.ts'
 import type { Io } from '../../terminal/io.ts'
 import { countTraffic } from './count-traffic.ts'
+import { describeCluster } from './measure-row.ts'
 import type { BenchFlags } from './outcome.ts'
 import type { Plan, PlannedRow } from './plan-rows.ts'
 import { listUnmeasured } from './row-findings.ts'
@@ -34,12 +33,10 @@ export interface RowBaseline {
   readonly toMeasure: Scenario | null
 }
 
-const listKeys = ({ name, scenario, over }: PlannedRow): SavedRun['keys'] => [
-  name,
-  describeLagPlan(scenario.lag),
-  sumBy(scenario.topology, ({ standbys }) => standbys),
-  identifyOver(over),
-]
+function listKeys({ name, scenario, over }: PlannedRow): SavedRun['keys'] {
+  const { lag, standbys } = describeCluster(scenario)
+  return [name, lag, standbys, identifyOver(over)]
+}
 
 /** A key is ignored if it has only one value in both results, so that a pull request may change it. */
 function findSavedRun(row: PlannedRow, rows: readonly PlannedRow[], saved: readonly SavedRun[]): SavedRun | undefined {

@@ -4,7 +4,7 @@ import { formatDuration, micros, MICROS_PER_MS, MICROS_PER_SECOND, parseDuration
 import { describeLagPlan, explainVerdict } from '@fourtwelve/report'
 import { describeOverload, simulateForSample, takeSamples, type LiveReport, type Side } from '@fourtwelve/verdict'
 import { describeLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
-import { getWrittenName, type Warn } from '@fourtwelve/scenario'
+import { getWrittenName, type Scenario, type Warn } from '@fourtwelve/scenario'
 import { listCopies, summarizeJobs } from '../../runners/job-figures.ts'
 import { runLive, type LiveRun } from '../../runners/live-run.ts'
 import { checkRun } from './check-rows.ts'
@@ -54,6 +54,19 @@ export const labelLag = (plan: LagPlan): string =>
     return label.replace(describeLag({ ...model, spikes: null }), `${ends.join(' to ')} from a trace`)
   }, describeLagPlan(plan))
 
+export type ClusterFacts = Pick<MeasuredRow, 'standbys' | 'lag' | 'lagLabel' | 'lagMs'>
+
+export function describeCluster({ topology, lag: plan }: Pick<Scenario, 'topology' | 'lag'>): ClusterFacts {
+  const lag = describeLagPlan(plan)
+  const constant = parseDuration(lag)
+  return {
+    standbys: sumBy(topology, ({ standbys }) => standbys),
+    lag,
+    lagLabel: labelLag(plan),
+    lagMs: constant === null ? null : constant / MICROS_PER_MS,
+  }
+}
+
 function summarizeRun(
   report: LiveRun,
   traffic: Traffic,
@@ -69,15 +82,10 @@ function summarizeRun(
     arrivalTime === 0 ? null : (total * MICROS_PER_SECOND) / arrivalTime
   const started = names.flatMap((name) => measurements.arrivals.get(name) ?? [])
   const entries = client === null ? measurements.counts().wal_entries : sumBy(names, traffic.countEntries)
-  const lag = describeLagPlan(scenario.lag)
-  const constant = parseDuration(lag)
   return {
     ...figures,
     client,
-    standbys: sumBy(scenario.topology, ({ standbys }) => standbys),
-    lag,
-    lagLabel: labelLag(scenario.lag),
-    lagMs: constant === null ? null : constant / MICROS_PER_MS,
+    ...describeCluster(scenario),
     rate: started.length === 0 ? null : divideByTime(sumBy(started, (arrivals) => arrivals.jobs)),
     activeRate: divideByTime(sumBy(names, (name) => traffic.activeRequests.get(name) ?? 0)),
     durationMs: run.ended / MICROS_PER_MS,

@@ -2,15 +2,14 @@
 
 import type { Words } from '@fourtwelve/grader/client-process'
 import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
-import { dialectOf, getOrCreate, MICROS_PER_MS, parseDuration, sumBy } from '@fourtwelve/protocol'
-import { describeLagPlan } from '@fourtwelve/report'
+import { dialectOf, getOrCreate } from '@fourtwelve/protocol'
 import { count, textWidth, UserError } from '@fourtwelve/text'
 import { isCompared, type Compared, type Samples } from '@fourtwelve/verdict'
 import { PROGRAM_CLIENT, PROGRAM_FORMAT } from '../../baselines/program-format.ts'
 import type { Io } from '../../terminal/io.ts'
 import { findOrigin } from '../../terminal/origin.ts'
 import { startProgressLine } from '../../terminal/output.ts'
-import { labelLag } from './measure-row.ts'
+import { describeCluster, labelLag, type ClusterFacts } from './measure-row.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { describeSettings, readProgramBaseline } from './program/compare-runs.ts'
 import {
@@ -153,20 +152,10 @@ interface Measurement {
   readonly hasMissedLag: boolean
 }
 
-function describeRow({
+const describeRow = ({ name, served }: ClusterRow): ClusterFacts & { readonly name: string } => ({
   name,
-  served,
-}: ClusterRow): Pick<MeasuredRow, 'name' | 'standbys' | `lag${'' | 'Label' | 'Ms'}`> {
-  const lag = describeLagPlan(served.lag)
-  const constant = parseDuration(lag)
-  return {
-    name,
-    standbys: sumBy(served.topology, ({ standbys }) => standbys),
-    lag,
-    lagLabel: labelLag(served.lag),
-    lagMs: constant === null ? null : constant / MICROS_PER_MS,
-  }
-}
+  ...describeCluster(served),
+})
 
 /** Only `none` gets this note, because the other rows are meant to avoid the lag. */
 const listMissedLags = (all: readonly Measurement[]): readonly Finding[] =>

@@ -33,6 +33,9 @@ export function findMeasuredRow({ rows }: FirstRead, lagMs: number, name: string
   return found
 }
 
+const listRowsAt = ({ rows }: FirstRead, lagMs: number): readonly (FirstReadRow & JobsRow)[] =>
+  rows.filter((row) => row.lagMs === lagMs).map((row) => ({ ...row, name: nameMitigation(row) }))
+
 export const tabulateJobs = <Row extends JobsRow>(
   rows: readonly Row[],
   columns: Columns<Row>,
@@ -59,19 +62,15 @@ export const tabulateJobs = <Row extends JobsRow>(
     { style },
   )
 
-export function tabulateRetryOrForward(
-  { rows, jobs, rate, standbys }: FirstRead,
-  lagMs: number,
-  style: TextStyle,
-): Section {
+export function tabulateRetryOrForward(firstRead: FirstRead, lagMs: number, style: TextStyle): Section {
+  const { rows, jobs, rate, standbys } = firstRead
   const wrap = (text: string): Section => wrapText(text, textWidth(style))
-  const shown = rows.filter((row) => row.lagMs === lagMs).map((row) => ({ ...row, name: nameMitigation(row) }))
   return [
     ...wrap(markHeading('Retry or forward? A job creates a token, and reads with it.', warnOfInvalid(rows))),
     ...wrap(
       `Measured at a lag of ${formatLag(lagMs)}: ${count(standbys, 'standby')}, ${count(jobs, 'job')} a row, ${rounded(rate)} a second`,
     ),
-    ...tabulateJobs(shown, MEASURED_COLUMNS, style),
+    ...tabulateJobs(listRowsAt(firstRead, lagMs), MEASURED_COLUMNS, style),
     ...[FORWARDING_WAIT, FORWARDING_RULE].flatMap(wrap),
   ]
 }
@@ -81,7 +80,7 @@ const QUOTED: readonly string[] = ['go', 'fast-retry', 'new-token-forwarding']
 
 /** States the result in words. If a mitigation fails jobs, their share replaces the median, which would hide them. */
 export function concludeFromMeasurement(firstRead: FirstRead, lagMs: number): string {
-  const all = firstRead.rows.filter((row) => row.lagMs === lagMs).map((row) => ({ ...row, name: nameMitigation(row) }))
+  const all = listRowsAt(firstRead, lagMs)
   const quoted = all.filter(({ name }) => QUOTED.includes(name))
   const rows = (all.length <= QUOTED.length || quoted.length === 0 ? all : quoted).map((row) => ({
     ...row,
