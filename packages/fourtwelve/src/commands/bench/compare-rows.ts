@@ -16,6 +16,7 @@ import { compareSides, loadFileSide, loadSavedSide, type EarlierSide } from '../
 import { findPartners } from '../../baselines/find-partners.ts'
 import { identifyOver, type SavedRun } from '../../baselines/saved-results.ts'
 import { createDefinition } from '../../baselines/source.ts'
+import { listUnmeasured } from '../../baselines/unmeasured-runs.ts'
 import { readTolerances } from '../../inputs/baseline.ts'
 import { checkGiven } from '../../inputs/workload.ts'
 import { runLive } from '../../runners/live-run.ts'
@@ -24,7 +25,6 @@ import { countTraffic } from './count-traffic.ts'
 import { describeCluster } from './measure-row.ts'
 import type { BenchFlags } from './outcome.ts'
 import type { Plan, PlannedRow } from './plan-rows.ts'
-import { listUnmeasured } from './row-findings.ts'
 
 /** Says what a planned row is compared with. */
 export interface RowBaseline {

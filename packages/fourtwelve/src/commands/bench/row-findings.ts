@@ -1,10 +1,9 @@
 /** Names the run behind each row, and says which run a finding is about. */
 
 import { describeOver, type FileRow } from '@fourtwelve/benchmark'
-import { listFindings, type Finding } from '@fourtwelve/checker'
-import { count, joinWords } from '@fourtwelve/text'
+import type { Finding } from '@fourtwelve/checker'
+import { count } from '@fourtwelve/text'
 import type { Compared } from '@fourtwelve/verdict'
-import type { SavedRun } from '../../baselines/saved-results.ts'
 
 /** Returns a name for the run behind a row, which differs from those of the other runs in `rows`. */
 export const labelRun = ({ name, lagLabel, standbys, over }: FileRow, rows: readonly FileRow[]): string =>
@@ -32,10 +31,3 @@ export const listChangeFindings = (runs: readonly (Compared & { readonly label: 
       return isOfFile ? one : { ...one, text: `${label}: ${one.text}` }
     }),
   )
-
-/** Returns a note about the runs of a saved baseline that no row is compared with, so that a pass does not cover them. */
-export function listUnmeasured(unmeasured: readonly SavedRun[]): readonly Finding[] {
-  const names = joinWords([...new Set(unmeasured.map(({ keys }) => String(keys[0])))])
-  const text = `Not compared: ${count(unmeasured.length, 'row')} of the baseline that this run lacks, with ${names}.`
-  return listFindings('not-compared', 'note', unmeasured.length === 0 ? null : text)
-}

@@ -67,7 +67,7 @@ test.each([
   ['a slower program', 150, 33, 'threshold-missed', 'Worse than the baseline'],
   ['a busy machine', 150, 75, 'inconclusive', 'This machine is slower than when'],
   ['a much slower program on a busy machine', 1000, 75, 'threshold-missed', 'Worse than the baseline'],
-  ['a busy machine that the program does not feel', 52, 75, 'note', 'too few jobs'],
+  ['a busy machine that the program does not feel', 52, 75, 'note', '100 jobs for the p95'],
   ['a baseline from a busy machine', 50, 15, 'inconclusive', 'much slower when base.json was saved'],
 ])('--baseline recognizes %s', async (_, ms, calibrationMs, severity, text) => {
   const row = { mitigation: 'none', lag: '0s', standbys: 1, sample: sampleTime(50), calibration_ms: 30 }

@@ -1,5 +1,6 @@
 /** Compares the rows of a program with those of a saved `--json`. No simulation can repeat them. */
 
+import type { FileRow } from '@fourtwelve/benchmark'
 import type { Finding } from '@fourtwelve/checker'
 import {
   compareMeasured,
@@ -7,25 +8,25 @@ import {
   skipComparison,
   type Compared,
   type Origin,
+  type Sample,
   type SavedSample,
 } from '@fourtwelve/verdict'
 import { findPartners } from '../../../baselines/find-partners.ts'
 import { PROGRAM_CLIENT } from '../../../baselines/program-format.ts'
 import type { SavedRun } from '../../../baselines/saved-results.ts'
+import { listUnmeasured } from '../../../baselines/unmeasured-runs.ts'
 import { readTolerances } from '../../../inputs/baseline.ts'
 import type { Io } from '../../../terminal/io.ts'
-import { listUnmeasured } from '../row-findings.ts'
-import type { MeasuredRow } from '../summarize-rows.ts'
 import { PROGRAM_NOISE_MS } from './job-figures.ts'
 import type { ClusterRow } from './plan-clusters.ts'
 import type { ProgramFlags } from './program-options.ts'
 
 type Settings = Readonly<Record<string, string>>
 
-type RowKeys = Pick<MeasuredRow, 'name' | 'lag' | 'standbys'>
+type RowKeys = Pick<FileRow, 'name' | 'lag' | 'standbys'>
 
 type CompareRow = (
-  row: RowKeys & Pick<MeasuredRow, 'sample' | 'calibrationMs'>,
+  row: RowKeys & { readonly sample: Sample; readonly calibrationMs: number | undefined },
   origin: Origin,
   settings: Settings,
 ) => Compared

@@ -5,7 +5,6 @@ import { listFindings, type Finding } from '@fourtwelve/checker'
 import { findPercentile, MICROS_PER_MS, sumBy } from '@fourtwelve/protocol'
 import { countOutOf } from '@fourtwelve/text'
 import { listPercentiles, listUnsupportedPercents, type Sample } from '@fourtwelve/verdict'
-import type { ClusterFacts } from '../measure-row.ts'
 import type { Job } from './run-jobs.ts'
 
 /** The start of a process varies by this much between two benchmarks, so a smaller rise of a time is accepted. */
@@ -49,7 +48,7 @@ export function findCalibration(jobs: readonly CountedJob[]): number | undefined
   return median === undefined ? undefined : Number(median.toFixed(2))
 }
 
-type JobFigures = Omit<FileRow, 'name' | 'check' | keyof ClusterFacts>
+type JobFigures = Omit<FileRow, 'name' | 'check' | 'standbys' | 'lag' | 'lagLabel' | 'lagMs'>
 
 export function summarizeRuns(jobs: readonly CountedJob[], sample: Sample): JobFigures {
   const { p50 = null, p95 = null, p99 = null } = sample.job_time_ms
