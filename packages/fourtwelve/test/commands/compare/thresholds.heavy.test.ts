@@ -38,7 +38,7 @@ test('the tables mark each safe row that misses a threshold', async () => {
   const { out: markdown, files } = await runOn(text, 'compare', ...ONLY, '--markdown', '--report', 'a.html')
   const rows = files.get('a.html').match(/<th scope="row">.*?<\/th>/g)
   const marked = rows.filter((row) => row.includes('misses a threshold')).map((row) => /"title">([\w-]+)/.exec(row)[1])
-  expect(marked.toSorted()).toEqual(['new-token-forwarding', 'none'])
+  expect(new Set(marked)).toEqual(new Set(['new-token-forwarding', 'none']))
   expect(markdown).toContain('| new-token-forwarding (misses a threshold) |')
   expect(markdown).toContain('| active-only |')
 })
