@@ -21,7 +21,7 @@ import {
   type CountedJob,
 } from './program/job-figures.ts'
 import { createProgramMask, type ProgramMask } from './program/mask-program.ts'
-import { hasLag, planClusters, type ClusterRow } from './program/plan-clusters.ts'
+import { hasLag, planClusters, readsOnStandbys, type ClusterRow } from './program/plan-clusters.ts'
 import type { ProgramFlags } from './program/program-options.ts'
 import { withRunner, type Job } from './program/run-jobs.ts'
 import { describeEnding, runInTurns, UnusableProgram } from './program/take-turns.ts'
@@ -29,6 +29,8 @@ import { labelRun } from './row-findings.ts'
 import { summarizeRows, type MeasuredRow } from './summarize-rows.ts'
 
 const NO_FLAGS = { set: [], seed: null, mitigation: null }
+const UNTESTED =
+  'No request reached a standby that was behind, so the default lag has tested nothing. State the lag that the command must survive, as in --lags 2s.'
 
 export async function benchProgram(
   words: Words,
@@ -54,7 +56,14 @@ export async function benchProgram(
     const ignored = describeIgnoredErrors(jobs, behindStatus)
     const remark = ignored === null ? null : mask.maskText(ignored)
     const isChecked = flags.check === true && (row !== reference || plan.isReferenceAsked)
-    const harm = [...listHarmedJobs(jobs), ...listFindings('ignored-error', 'inconclusive', remark)]
+    const hasMissedLag = hasLag(row) && !jobs.some(({ hasMetLag }) => hasMetLag)
+    // A program may pass by outlasting a lag that the user has stated, but the default says nothing about their cluster.
+    const isUntested = isChecked && hasMissedLag && plan.isLagDefault && readsOnStandbys(row)
+    const harm = [
+      ...listHarmedJobs(jobs),
+      ...listFindings('ignored-error', 'inconclusive', remark),
+      ...listFindings('lag-not-met', 'inconclusive', isUntested ? UNTESTED : null),
+    ]
     const measured = {
       ...describeRow(row),
       ...summarizeRuns(jobs, sample),
@@ -66,7 +75,7 @@ export async function benchProgram(
       flags: NO_FLAGS,
     }
     const compared = baseline?.compare(measured, origin, describeSettings(mask.program, flags, reference))
-    return { row: measured, compared, remark, hasMissedLag: hasLag(row) && !jobs.some(({ hasMetLag }) => hasMetLag) }
+    return { row: measured, compared, remark, hasMissedLag: hasMissedLag && !isUntested }
   }
 
   const summarize = (): Outcome => {
@@ -148,7 +157,7 @@ interface Measurement {
   readonly row: MeasuredRow
   readonly compared: Compared | undefined
   readonly remark: string | null
-  /** The row has a lag, but no request has reached a standby that was behind. */
+  /** The row has a lag, but no request has reached a standby that was behind, and its check does not say so. */
   readonly hasMissedLag: boolean
 }
 

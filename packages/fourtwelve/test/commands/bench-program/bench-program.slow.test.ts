@@ -73,6 +73,19 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
     context.expect([ended.code, ended.said]).toEqual([code, context.expect.stringMatching(said)])
   })
 
+  test.for(
+    sampleRows(2, [
+      ['', 2, /UNKNOWN none at 100ms: No request reached a standby that was behind.* --lags 2s/],
+      ['--mitigation new-token-forwarding', 2, /the default lag has tested nothing/],
+      ['--lags 100ms', 0, /raise --lags\. PASS/],
+      ['--mitigation active-only,disable-performance-standby', 0, /PASS/],
+    ] as const),
+  )('--check %s of a program that no lag reaches exits with %i', async ([flags, code, said], context) => {
+    const script = `curl -sf -d '{"password":"pw"}' $VAULT_ADDR/v1/auth/userpass/login/ci`
+    const ended = await createProject(context).run(`--check --jobs 1 ${flags}`, script)
+    context.expect([ended.code, ended.said]).toEqual([code, context.expect.stringMatching(said)])
+  })
+
   leaveToLong(() =>
     test('a program that outlasts the lag is measured, with a note, and gets ten runs or more', async (context) => {
       const script = `curl -sf -d '{"password":"pw"}' $VAULT_ADDR/v1/auth/userpass/login/ci`

@@ -33,6 +33,8 @@ export interface ProgramPlan {
   readonly reference: ClusterRow
   /** `--check` judges the reference only if the flags ask for such a row. */
   readonly isReferenceAsked: boolean
+  /** Neither a flag nor the configuration states a lag. */
+  readonly isLagDefault: boolean
   /** The rows of a group have the same lag and size, and their clusters run side by side. */
   readonly groups: readonly (readonly ClusterRow[])[]
   readonly notApplicable: Readonly<Record<string, string>>
@@ -40,6 +42,9 @@ export interface ProgramPlan {
 }
 
 export const hasLag = ({ served }: Pick<ClusterRow, 'served'>): boolean => chooseDefaultBalancer(served) !== null
+
+export const readsOnStandbys = ({ served, balancer }: ClusterRow): boolean =>
+  balancer !== 'plain' && !served.config.disable_performance_standby
 
 /** A mitigation changes a scenario, so it is applied to this one, with the servers of the configuration. */
 const STAND_IN = `duration: 1s
@@ -108,6 +113,7 @@ export function planClusters(given: ProgramFlags, io: Io): ProgramPlan {
     flags,
     reference: { name: 'none', served: { ...stated, lag: withoutLag }, balancer },
     isReferenceAsked: asked !== undefined,
+    isLagDefault: given.lags === undefined && stated.isLagStated !== true,
     groups: groups.map((rows) => rows.filter((row) => row !== asked)),
     notApplicable,
     findings: listFindings('not-applied', given.mitigation === undefined ? 'note' : 'inconclusive', reasons),
