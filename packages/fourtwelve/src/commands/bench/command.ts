@@ -96,10 +96,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
     .option('--over <path=values>', 'with a file: rows for each value of a path of --set (repeatable)', readAxis)
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--by-client', 'with a file: give each client its own rows')
-    .option(
-      '--check',
-      "with a file or a command: fail if jobs fail or read stale values, or miss the file's thresholds",
-    )
+    .option('--check', 'fail on failed or stale jobs, or a missed threshold')
     .addOption(
       new Option(
         '--only <list>',
