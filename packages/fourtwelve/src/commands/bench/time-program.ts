@@ -57,7 +57,7 @@ export async function benchProgram(
     const remark = ignored === null ? null : mask.maskText(ignored)
     const isChecked = flags.check === true && (row !== reference || plan.isReferenceAsked)
     const hasMissedLag = hasLag(row) && !jobs.some(({ hasMetLag }) => hasMetLag)
-    // A program may pass by outlasting a lag that the user has stated, but the default says nothing about their cluster.
+    // A program may pass by outlasting a lag that the user has stated, but not by outlasting the default.
     const isUntested = isChecked && hasMissedLag && plan.isLagDefault && readsOnStandbys(row)
     const harm = [
       ...listHarmedJobs(jobs),
