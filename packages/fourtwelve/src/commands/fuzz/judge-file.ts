@@ -4,12 +4,15 @@ import { listFindings, type Finding } from '@fourtwelve/checker'
 import type { Bounds } from '@fourtwelve/fuzzer'
 import { MICROS_PER_MS, MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
 import { convertFlag, findJobRate, listPlannedFaults, type Scenario, type Setting } from '@fourtwelve/scenario'
+import { GivenError } from '@fourtwelve/scenario/simulated'
+import { UserError } from '@fourtwelve/text'
 import {
   findRepeatCommand,
   hasUnluckyJobs,
   judgeUnluckyJobs,
   listSkippedChecks,
   listStepDownFindings,
+  type RunReport,
 } from '@fourtwelve/verdict'
 import type { FileResult } from '../../fuzzing/file-result.ts'
 import { loadRun } from '../../inputs/load-run.ts'
@@ -69,7 +72,7 @@ function repeatFile(
   const scenario = 'scenario' in loaded ? file.mitigate(loaded.scenario) : null
   if (scenario === null || !(needsRepeats(scenario) || hasUnluckyJobs(scenario))) return { findings: [], command: null }
   const isWhole = needsRepeats(scenario) || estimateJobs(scenario) <= WHOLE_RUN_JOBS_MAX
-  const report = isWhole ? simulateWithRepeats(scenario, source) : null
+  const report = isWhole ? simulateWhole(scenario, source) : null
   const found =
     report === null ? judgeUnluckyJobs(scenario) : [...report.result.findings, ...checkLoggedReads(report, source)]
   // `fuzz` exits with 1 for all that it finds.
@@ -81,6 +84,15 @@ function repeatFile(
   const own = writeRunCommand(source, { set: options.set, seed: scenario.seed })
   const isHarmful = findings.some(({ severity }) => severity === 'fail')
   return { findings, command: isHarmful ? ((report && findRepeatCommand(report)) ?? own) : null }
+}
+
+/** Throws UserError if the file cannot be simulated, as when the jobs of its closed loop take no time. */
+function simulateWhole(scenario: Scenario, source: RunSource): RunReport {
+  try {
+    return simulateWithRepeats(scenario, source)
+  } catch (error) {
+    throw error instanceof GivenError ? new UserError(error.message) : error
+  }
 }
 
 /**
