@@ -120,3 +120,14 @@ test.each([
   const { findings } = compareMeasured(side, side, { tolerances: { common: 0.1, byFigure: {} }, edits: [], advice: '' })
   expect(findings.map((one) => one.text)).toEqual([`Not all was compared. ${text}`])
 })
+
+test.each([
+  ['a quiet machine', 2, 30, 'threshold-missed'],
+  ['a busy machine', 6, 30, 'inconclusive'],
+  ['a busy machine that cannot explain it', 6, 100, 'threshold-missed'],
+])('a slower tail of real jobs is judged by the noise of %s', (_, noise_ms, tail, verdict) => {
+  const writeSide = (changes: object) => ({ origin, samples: new Map([['app', { ...SAMPLE, ...changes }]]) })
+  const [before, after] = [writeTimes(() => 3), { noise_ms, ...writeTimes((percent) => (percent > 50 ? tail : 3)) }]
+  const options = { tolerances: { common: 0.1, byFigure: {} }, edits: [], advice: '' }
+  expect(decideResult(compareMeasured(writeSide(before), writeSide(after), options).findings).verdict).toBe(verdict)
+})

@@ -10,8 +10,8 @@ import { listChangeFindings, listEditFindings, skipComparison } from './change-f
 
 /**
  * The percentiles that are compared. Each needs `jobs` jobs in both samples, so that five lie above it. A rise of up to
- * `slackMs` is accepted, because two runs on one server differ by that much. Without enough jobs, only a rise above
- * OUTLIER_MS counts.
+ * `slackMs` is accepted, because two runs on one server differ by that much. Without enough jobs, a rise counts only if
+ * it is clearly worse, or above OUTLIER_MS.
  */
 const PERCENTILES = [
   { figure: 'job_time_p50_ms', percent: 50, jobs: 10, slackMs: 2 },
@@ -37,13 +37,25 @@ interface MeasuredOptions {
 const readRise = ({ before, after }: FigureChange): number =>
   before === after ? 0 : (after ?? Infinity) - (before ?? Infinity)
 
+/**
+ * Leaves a rise undecided if the machine can have caused it. `noise_ms` is the noise of a median. A busy machine delays
+ * the slowest jobs by far more, so the slack of each percentile grows by the same factor as that of the median.
+ */
+function doubtTail(change: FigureChange, noiseMs: number): FigureChange {
+  const slackMs = PERCENTILES.find(({ figure }) => figure === change.figure)?.slackMs
+  const isExplained = slackMs !== undefined && readRise(change) <= (slackMs * noiseMs) / PERCENTILES[0].slackMs
+  return change.outcome === 'worse' && isExplained ? { ...change, outcome: 'undecided' } : change
+}
+
 function compareClient(
   client: string,
   before: SavedSample,
   after: Sample,
   { tolerances, ignoresOutliers }: MeasuredOptions,
 ): readonly FigureChange[] {
-  return compareSamples(before, after, tolerances, client).flatMap((change): readonly FigureChange[] => {
+  const noiseMs = Math.max(before.noise_ms, after.noise_ms)
+  const changes = compareSamples(before, after, tolerances, client).map((change) => doubtTail(change, noiseMs))
+  return changes.flatMap((change): readonly FigureChange[] => {
     const percentile = PERCENTILES.find(({ figure }) => figure === change.figure)
     if (percentile === undefined) return [change]
     const isUnsupported = Math.min(before.jobs, after.jobs) < percentile.jobs
