@@ -115,6 +115,14 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
     context.expect([code, said]).toEqual([2, context.expect.stringContaining('exited with 1 even without lag')])
   })
 
+  test('--check fails a program that fails only in the warm-up of a row', async (context) => {
+    // The first address is that of the row without lag.
+    const script = `${CLIENT} retries; echo $VAULT_ADDR >> runs
+      [ $VAULT_ADDR = $(head -n 1 runs) ] || [ $(grep -cx $VAULT_ADDR runs) -gt 1 ]`
+    const { code, said } = await createProject(context).run('--check --jobs 2 --mitigation active-only', script)
+    context.expect([code, said]).toEqual([3, context.expect.stringContaining('1 of 2 jobs failed')])
+  })
+
   test('--timeout stops a run with its children, and no child outlives its run', async (context) => {
     const { run, read } = createProject(context)
     const { code, said } = await run('--timeout 1s', 'setsid sleep 600 & echo $! > pid; wait')

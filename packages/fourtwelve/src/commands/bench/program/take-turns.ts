@@ -67,11 +67,20 @@ export async function runInTurns({ reference, withRows, calibrate }: Runner, opt
       'A run of the command sent no request to its cluster. Each run must read VAULT_ADDR, and send more than sys/health to it.'
     throw new UnusableProgram('no-requests', text, job)
   }
+  // With `--check`, a warm-up that was harmed counts as the row's first job, because the later jobs could be lucky.
+  const harmedWarmUps = new Map<RunningRow, Job>()
+  const warmUp = async (running: RunningRow): Promise<void> => {
+    const job = await run(running)
+    if (flags.check === true && (job.code !== 0 || job.isStale || job.abandoned !== null))
+      harmedWarmUps.set(running, job)
+  }
   const runRound = async (rows: readonly RunningRow[], round: number): Promise<void> => {
     const calibrationMs = flags.json === true || flags.baseline !== undefined ? await calibrate() : null
     // The order is reversed in every other round, so that no row always follows the same one.
-    for (const running of round % 2 === 0 ? rows : rows.toReversed())
-      onJob(running.row, await run(running), calibrationMs)
+    for (const running of round % 2 === 0 ? rows : rows.toReversed()) {
+      onJob(running.row, harmedWarmUps.get(running) ?? (await run(running)), calibrationMs)
+      harmedWarmUps.delete(running)
+    }
   }
 
   const first = await run(reference)
@@ -84,7 +93,7 @@ export async function runInTurns({ reference, withRows, calibrate }: Runner, opt
   for (const [at, group] of plan.groups.entries()) {
     onStage(at, 'warming up')
     await withRows(group, async (started) => {
-      for (const running of started) await run(running)
+      for (const running of started) await warmUp(running)
       const rows = at === 0 ? [reference, ...started] : started
       onStage(at, 'measuring')
       const began = now()
