@@ -111,7 +111,7 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
     ),
     ...[forDoubts].filter((time) => time > duration),
   ]
-  // A file whose periods are alike has no other condition that needs time.
+  // If all periods between spikes are alike, the spikes are the only condition that needs a longer run.
   const times = { full: Math.max(0, ...needed), ifClear: unmet.find(isOpen)?.roundToPeriods?.(forDoubts) ?? Infinity }
   const isSettled = needed.length === 0 && !isRangeOpen && !isRoutingOpen
   return { ...tried, unlucky, longer: isSettled ? undefined : runLonger(report, times, doubts, file) }

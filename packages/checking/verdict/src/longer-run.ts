@@ -101,7 +101,7 @@ export function runLonger(
 
 interface SimulatedLonger {
   readonly isClear: boolean
-  /** Harm takes further simulations to judge. */
+  /** A run with harm needs further simulations, which find out whether its length alone is the cause. */
   readonly judge: () => LongerRun
 }
 

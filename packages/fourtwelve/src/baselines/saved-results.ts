@@ -18,7 +18,7 @@ export interface SavedRun {
   readonly simulated?: Samples<SavedSample> | undefined
   /** A run of a real cluster or of a program has no source, but names what it has measured. */
   readonly setup?: Readonly<Record<string, string>>
-  /** An empty program has taken this long between the runs of the user's program. */
+  /** The time of an empty program, which ran between the runs of the user's program to measure the machine's speed. */
   readonly calibrationMs?: number
 }
 

@@ -31,7 +31,7 @@ import { listSingleOutages } from './single-outages.ts'
 
 /** A run needs about this many spikes or faults to judge a threshold such as `rate<1%`. */
 const DECIDING_PERIODS = 5
-/** One spike stands for all only if it lasts for this many jobs, and its period for this many spikes. */
+/** One spike represents the others only if this many jobs start during it, and its period is this many times longer. */
 const TYPICAL_SPIKE_MIN = 10
 /** A condition that picks its nodes at random gets this many repeats, so that it very likely hits each role. */
 const RANDOM_REPEATS = 12

@@ -90,6 +90,6 @@ export const shareOutcome = ({ shared, result, origin, command }: Outcome, { ver
     tables: shared.tables,
     passed: joinLines(shared.verdict),
     subject: joinLines(shared.subject),
-    // The command of a program has the flag already, because no flag can follow the program.
+    // For a program, `command` already has `--verbose`, because no flag of bench can follow the words after `--`.
     command: `npx ${command}${verbose && !command.includes(' --verbose ') ? ' --verbose' : ''}`,
   })

@@ -38,7 +38,7 @@ export interface MeasuredRow extends FileRow {
   /** These are the samples of each client of the row's run. */
   readonly samples: Samples
   readonly flags: SourceFlags
-  /** An empty program has taken this long between the runs of the user's program. */
+  /** The time of an empty program, which ran between the runs of the user's program to measure the machine's speed. */
   readonly calibrationMs?: number | undefined
 }
 

@@ -75,7 +75,7 @@ export function tabulateRetryOrForward(firstRead: FirstRead, lagMs: number, styl
   ]
 }
 
-/** The conclusion quotes these mitigations, or all rows of a table that has only a few. */
+/** The last lines of the summary quote these mitigations, or all rows if the table has only a few. */
 const QUOTED: readonly string[] = ['go', 'fast-retry', 'new-token-forwarding']
 
 /** States the result in words. If a mitigation fails jobs, their share replaces the median, which would hide them. */

@@ -5,9 +5,9 @@ import { monitorEventLoopDelay } from 'node:perf_hooks'
 
 const PERIOD_MS = 10
 const NANOS_PER_MS = 1e6
-/** The delay of this percentile of timers is the usual one. */
+/** This percentile of the timers' delays counts as the usual delay of the machine. */
 const USUAL_PERCENT = 90
-/** A stall is a delay above both the usual one and this time. */
+/** A timer's delay counts as a stall if it exceeds both the usual delay and this time. */
 const STALL_MS = 10
 
 export interface Stalls {
