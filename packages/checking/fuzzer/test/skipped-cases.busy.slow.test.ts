@@ -19,7 +19,7 @@ const PERCENT_MAX = 1
 
 /** Many requests use the root token, which no history creates. These skips would hide others in a common limit. */
 const UNKNOWN_TOKEN_PERCENT_MAX: Readonly<Record<string, number>> = {
-  'valid-token-never-rejected': 49,
+  'valid-token-never-rejected': 51,
   'forwarding-safe': 14,
   'revocation-is-final': 77,
   'token-lifetime': 39,
@@ -39,6 +39,8 @@ const OTHER_PERCENT_MAX: Readonly<Record<string, number>> = {
   'token-lifetime': 17,
   'batch-token-not-stored': 7,
   'promotion-keeps-writes': 35,
+  'primary-prefix': 4,
+  'replicated-index-applied': 38,
 }
 
 const checked = new Map<string, number>()

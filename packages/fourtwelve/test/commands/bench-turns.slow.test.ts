@@ -1,7 +1,8 @@
 /** The fixed job on live clusters: how its rate is lowered, and what ends or invalidates its rows. */
 
 import { parseScenario } from '@fourtwelve/scenario'
-import { expect, test } from 'vitest'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import { expect, onTestFinished, test } from 'vitest'
 import { measureLags } from '../../dist/commands/bench/fixed/first-read.js'
 import { loadFixedJob } from '../../dist/commands/bench/fixed/fixed-scenario.js'
 import { planTurns } from '../../dist/commands/bench/fixed/plan-turns.js'
@@ -24,6 +25,19 @@ test('if even the lowest rate is too high, its rows are complete and marked as o
   const { rows } = await measureLags({ ...OPTIONS, lags: [0] }, [TOO_FAST], { onStage: () => {} })
   const live = { isOverloaded: true, isP99Disturbed: true, p99Ms: expect.any(Number) }
   expect(rows).toMatchObject([{ live }, { live }])
+})
+
+test('after a stall, all rows are there, and the affected one is marked', async () => {
+  let hasStalled = false
+  const stallOnce = ({ request }) => {
+    if (hasStalled || !request.path.endsWith('/token/create')) return
+    hasStalled = true
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4000)
+  }
+  subscribe('undici:request:create', stallOnce)
+  onTestFinished(() => void unsubscribe('undici:request:create', stallOnce))
+  const { rows } = await measureLags({ ...OPTIONS, lags: [0] }, [SLOW], { onStage: () => {} })
+  expect([hasStalled, rows.length, rows[0].live.isOverloaded]).toEqual([true, 2, true])
 })
 
 /** Plans two clusters, and changes the scenario of the first. */

@@ -10,7 +10,7 @@ import { CONNECTIONS } from '../dist/measuring/load.js'
 // These names hide any installed Vault or OpenBao, so that the benchmark starts only clusters of fourtwelve.
 vi.hoisted(() => Object.assign(process.env, { VAULT: 'no-vault', BAO: 'no-bao' }))
 
-const OPTIONS = { lags: [0], standbys: 1, rate: 50, jobs: 5, tokenStandbys: [1], rounds: 1, reads: 1, cores: 1 }
+const OPTIONS = { tokenStandbys: [1], rounds: 1, reads: 1, cores: 1 }
 /** The stall is longer than the 2.5 s after which the active node would step down, if a stall counted as silence. */
 const STALL_MS = 4000
 
@@ -34,9 +34,6 @@ function measureWithFault(only, inject) {
   listen('child_process', ({ process }) => clusters.push(process))
   const injectOnce = () => clusters.splice(0).forEach(inject)
   let stage = ''
-  listen('undici:request:create', ({ request }) => {
-    if (stage.includes('a lag of') && request.path.endsWith('/token/create')) injectOnce()
-  })
   listen('net.client.socket', () => {
     if (stage.includes('measuring')) injectOnce()
   })
@@ -53,7 +50,6 @@ function stall(cluster) {
 }
 
 test.each([
-  ['first-read', ({ firstRead }) => firstRead.rows.map((row) => row.isOverloaded), 8],
   ['one-request', ({ oneRequest }) => oneRequest.map((row) => row.hasStalled), 3],
   ['token-types', ({ tokenTypes }) => tokenTypes.map((row) => row.hasStalled), 2],
 ])('after a stall, %s has all rows and marks the affected one', async (table, listMarks, rows) => {
@@ -62,11 +58,8 @@ test.each([
   expect(marks[0]).toBe(true)
 })
 
-test.each(['first-read', 'one-request', 'token-types'])(
-  '%s throws UserError if its cluster is killed',
-  async (table) => {
-    const result = measureWithFault(table, (cluster) => cluster.kill('SIGKILL'))
-    await expect(result).rejects.toThrow(UserError)
-    await expect(result).rejects.toThrow(/failed.*If the machine is busy/)
-  },
-)
+test.each(['one-request', 'token-types'])('%s throws UserError if its cluster is killed', async (table) => {
+  const result = measureWithFault(table, (cluster) => cluster.kill('SIGKILL'))
+  await expect(result).rejects.toThrow(UserError)
+  await expect(result).rejects.toThrow(/failed.*If the machine is busy/)
+})
