@@ -11,6 +11,7 @@ import { dialectOf } from '@fourtwelve/protocol'
 import type { RunningCluster } from '@fourtwelve/test-cluster'
 import { chooseTls } from '@fourtwelve/test-cluster/preflight'
 import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { listClientVariables } from '../../../cluster/client-variables.ts'
 import { listTestFlags } from '../../../cluster/options.ts'
 import type { ServePlan } from '../../../cluster/plan.ts'
@@ -59,6 +60,19 @@ interface RowCluster {
 type UseCluster = (cluster: RowCluster) => Promise<void>
 
 const NO_TOKEN = { VAULT_TOKEN: undefined, BAO_TOKEN: undefined }
+
+/** This process is quiet if its threads use at most `cpuMicros` within `ms`. A run waits for up to `tries` checks. */
+const QUIET = { ms: 10, cpuMicros: 2_000, tries: 5 }
+
+/** After a restore, the nodes' threads still write and collect garbage, which would count as time of the command. */
+async function waitUntilQuiet(): Promise<void> {
+  for (let tries = 0; tries < QUIET.tries; tries++) {
+    const before = process.cpuUsage()
+    await sleep(QUIET.ms)
+    const { user, system } = process.cpuUsage(before)
+    if (user + system <= QUIET.cpuMicros) return
+  }
+}
 
 export async function withRunner(options: RunnerOptions, use: (runner: Runner) => Promise<void>): Promise<void> {
   const { words, flags, plan, io, signal } = options
@@ -126,6 +140,7 @@ export async function withRunner(options: RunnerOptions, use: (runner: Runner) =
           await running.cluster.renumber(backup, 'restore')
           await running.cluster.leaders()
           await takeTraffic()
+          await waitUntilQuiet()
           const ending = await launcher.run({
             words,
             env: { ...env, ...variables, ...files.finalVariables },
