@@ -83,7 +83,7 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
 const readRetryAfter = (header: string | undefined): Micros | null =>
   header !== undefined && /^\d{1,9}$/.test(header) ? seconds(Number(header)) : null
 
-/** Returns the policy for one request, after applying `neverRetries`. */
+/** Returns the client's policy for one request, without the retries that `neverRetries` rules out for that request. */
 export function policyFor(
   policy: ClientPolicy,
   { method, index }: Pick<VaultRequest, 'method' | 'index'>,

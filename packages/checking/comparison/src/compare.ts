@@ -30,7 +30,7 @@ import { explainFailuresWithoutLag, explainInvalidTotals, judgeFigures } from '.
 import type { Mitigation } from './mitigations/mitigation.ts'
 
 export interface Comparison extends Evidence, OtherCauses {
-  /** Unless `result` is a pass, the figures are not valid, no row is safe, and nothing is recommended. */
+  /** Unless `result` is a pass, the figures are not valid, so no mitigation counts as safe and none is recommended. */
   readonly result: Result
   /** The result with the fewest failed jobs comes first. */
   readonly results: readonly ComparedMitigation[]
@@ -75,8 +75,8 @@ export async function startComparison(workload: Workload, options: CompareOption
   return {
     complete,
     async draft() {
-      // No draft is made for a file with thresholds, because they can change the advice. Neither is one made if the
-      // samples differ in size, because the report states the smallest, which only the complete comparison knows.
+      // A file with thresholds needs the complete comparison, because thresholds can change the advice. So does a file
+      // whose samples differ in size, because the report states the smallest size among all mitigations.
       if (workload.expect.thresholds.length > 0 || !hasEqualJobs(workload)) return null
       const draft = await draftRecommendation(candidates, workload, measuring)
       if (draft === null) return null

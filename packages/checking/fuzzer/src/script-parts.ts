@@ -179,7 +179,10 @@ function catchUp({ dice, add }: Script): void {
 /** Creating a token takes up to this many log entries, for its accessor, the token itself and its lease. */
 const TOKEN_ENTRIES = 3
 
-/** A standby applies the entries of new tokens one by one, and the tokens and their indexes are used in between. */
+/**
+ * Adds steps in which a standby applies the log entries of a new token one at a time. After each entry, a client sends
+ * requests with the token or its index to that standby.
+ */
 function entryByEntry(script: Script): void {
   const { dice } = script
   const client = script.client()

@@ -104,8 +104,8 @@ const TRANSIT_KEY = /(?<!\/(?:meta)?data(?:\/.*)?)\/(?:keys|backup|export\/[^/]+
 function checkWrite(call: CallRecord, reply: ReplyRecord): Problem {
   if (!isRead(call)) return null
   if (!TRANSIT_KEY.test(call.path)) return `a ${call.method} writes nothing`
-  // A forwarded read of a transit key that stored nothing is no violation. A lagging standby may have seen a rotation
-  // as due that the active node had already made.
+  // A forwarded read of a transit key is no violation, even if it stored nothing. The lagging standby may have
+  // forwarded it to rotate the key automatically, although the active node had already done so.
   return checkStored(call, reply) === null ? null : 'unknown'
 }
 

@@ -26,8 +26,8 @@ export const listInterruptions = (
 ): readonly ScheduleTest[] => listConflicts(scenario, reader).flatMap((conflict) => listTests(conflict, reader, search))
 
 /**
- * Lists the interruptions that real jobs can have at any lag, because the writer repeats its job independently of the
- * reader, and the load balancer allows the route.
+ * Lists the schedules in which another client writes in the middle of a job of `reader`, and that can occur at any lag.
+ * That is the case if the writer repeats its job independently of the reader, and the load balancer allows the route.
  */
 export function listCoincidences(scenario: Scenario, reader: ClientLoad): readonly Schedule[] {
   const isIndependent = ({ scenario: own, shared }: Conflict): boolean => {

@@ -80,7 +80,7 @@ export interface LimitSearch {
   readonly run: RunWorkload
   /** Whether a job that reads a stale value still counts as working. */
   readonly allowsStale?: boolean
-  /** The workload's own highest lag, which the search tries in addition to the round lags. */
+  /** The highest lag that the workload states. The search tries this lag in addition to its fixed series of lags. */
   readonly ownLag?: Micros
 }
 

@@ -46,7 +46,10 @@ export type ChangeName =
   | 'child-batch'
   | 'writers-index'
 
-/** Returns whether all programs can use a shell command, such as the snippet of `sleep`. Others get an instruction. */
+/**
+ * Returns whether all of the user's programs can use a shell command, such as the snippet of the mitigation `sleep`.
+ * Other programs get an instruction in words instead.
+ */
 const isScripted = (workload: Scenario): boolean =>
   listPrograms(workload).every((name) => ['cli', 'curl', 'other'].includes(name))
 

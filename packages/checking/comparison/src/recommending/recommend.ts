@@ -41,7 +41,7 @@ export interface ComparedMitigation extends MitigationResult, Omit<FoundLimit, '
   readonly isUnconfirmed?: boolean
   /** Weighs the harmed requests of the audit log that are not simulated, and that the mitigation may not cure. */
   readonly openHarm?: number
-  /** What `run` finds with this mitigation. It is present only if the advice would otherwise name the mitigation. */
+  /** The result of `run` with this mitigation. Only the mitigations that the advice is about to name are checked so. */
   readonly inRun?: RunCheck | undefined
 }
 

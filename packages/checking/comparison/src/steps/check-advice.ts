@@ -20,7 +20,10 @@ export interface AdviceChecks {
   readonly isBrief: boolean
 }
 
-/** The advice is chosen again at most twice for each row: if its limit is lowered, and if `run` fails it. */
+/**
+ * Each mitigation can cause the advice to be chosen again at most twice: once if a test lowers the lag up to which it
+ * is safe, and once if `run` fails with it.
+ */
 const ROUNDS_PER_CANDIDATE = 2
 
 /** `findRows` returns the rows of up to `candidateCount` mitigations, and uses the checked rows that it is given. */

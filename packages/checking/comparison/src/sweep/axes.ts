@@ -1,4 +1,4 @@
-/** The axes of a sweep: `lag=10ms..5s`, `standbys=1,3,5`, or any other path of `--set` with its values. */
+/** Parses and formats the axes of a sweep, such as `lag=10ms..5s`, `standbys=1,3,5`, or any other path of `--set`. */
 
 import { explainUnknownUnit, formatDuration, micros, MICROS_PER_MS, parseTypedDuration } from '@fourtwelve/protocol'
 import type { Range } from './curve.ts'
@@ -8,7 +8,7 @@ export const VALUE_KINDS = ['integer', 'decimal', 'duration', 'rate', 'percent',
 
 type NumberKind = Exclude<(typeof VALUE_KINDS)[number], 'text'>
 
-/** A scale says what the numbers on an axis mean. */
+/** Describes one axis of a sweep without its values: the setting that it varies, and how to read its numbers. */
 export interface Scale {
   /** The swept path, as `--set` accepts it. */
   readonly name: string
@@ -37,7 +37,7 @@ export const addRateUnit = (text: string): string => (/^-?\d+(?:\.\d+)?$/.test(t
 
 const parseMatching = (pattern: RegExp) => (text: string) => (pattern.test(text) ? Number.parseFloat(text) : null)
 
-/** The kinds of numbers. An axis gets the first kind in this order that can parse all of its values. */
+/** Parses and formats each kind of number. An axis gets the first kind in this order that can parse all its values. */
 const NUMBERS: Readonly<Record<NumberKind, NumberSpec>> = {
   integer: { parse: parseMatching(/^-?\d{1,15}$/), format: String, precision: 1 },
   decimal: { parse: parseMatching(/^-?\d{1,9}(?:\.\d{1,6})?$/), format: String, precision: 0.001 },
@@ -172,14 +172,14 @@ function createRange(scale: NumberScale, words: readonly string[], example: stri
 export function formatAxis(axis: Axis): string {
   const { name, kind, values } = axis
   if (isList(values)) return `${name}=${values.map((value) => formatValue(axis, value)).join(',')}`
-  // A decimal range keeps a point in each end, so that it is not read as a range of integers.
+  // Both ends of a decimal range get a decimal point, as in `1.0..2.0`, so that they are not read back as integers.
   const ends = [values.from, values.to].map((end) =>
     kind === 'decimal' && Number.isInteger(end) ? end.toFixed(1) : formatValue(axis, end),
   )
   return `${name}=${ends.join(RANGE)}`
 }
 
-/** A point's value on each swept axis, by the name of the axis. */
+/** Maps the name of each swept axis to the value that one point of the sweep has on that axis. */
 export type Coordinates = Readonly<Record<string, number>>
 
 /** Returns all combinations of the axes' values. Without axes, that is one empty combination. */

@@ -12,7 +12,7 @@ export interface TriedValue {
   readonly obstacles: readonly string[]
 }
 
-/** The approximate limit on the number of values with which a search starts. */
+/** A search starts by trying about this many values, which are spread over the whole range. */
 const FIRST_VALUES_MAX = 7
 const TRIED_VALUES_MAX = 120
 /** The search tries values with this many significant digits, so that neighboring values differ by at most 1%. */

@@ -20,7 +20,8 @@ export interface FailureCause {
 }
 
 /**
- * A cause with the number of a client's jobs that failed for it. `took` is the shortest time, and `status` the latest.
+ * A cause of failure, with the number of a client's jobs that failed for it. `took` is the shortest time among those
+ * jobs, and `status` is that of the latest job.
  */
 export interface CountedCause extends FailureCause {
   readonly client: string

@@ -273,7 +273,10 @@ export class Measurements {
     return this.#findWhole(client).load
   }
 
-  /** As in `valueOfWhole`, a client's name stands for all of its copies. Null stands for all clients. */
+  /**
+   * Returns the tally of a client, or of all clients for null. A client that is split among several programs runs as
+   * several copies, which are counted together.
+   */
   #findWhole(client: string | null): Tally {
     return client === null ? this.#all : (this.#wholes.get(client) ?? this.#clients.get(client) ?? newTally())
   }

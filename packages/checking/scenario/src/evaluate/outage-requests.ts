@@ -18,11 +18,13 @@ const OUTAGES: ReadonlySet<FaultName> = new Set([
 
 /** An outage can affect requests for this long after its end, because a node needs time to recover. */
 export const RECOVERY: Micros = seconds(5)
-/** For each client, the times of this many requests before an outage are kept, and of as many after its start. */
+/**
+ * For each client, the times of this many requests before an outage are kept, and of this many after it has started.
+ */
 export const OUTAGE_TIMES_MAX = 12
 
 export interface ClientAtOutage {
-  /** Whether the outage has affected the client, so that one of its attempts was lost or got a server error. */
+  /** Whether the outage has affected the client, which means that an attempt was lost or got a server error. */
   isMet: boolean
   readonly before: number[]
   readonly after: number[]

@@ -15,8 +15,8 @@ export function fitToVersion(scenario: Scenario): Scenario {
 }
 
 /**
- * Removes the consistency headers from the clients. The node ignores those headers anyway, but verdicts and advice
- * conclude from a client's preset what protects it.
+ * Removes the consistency headers from the clients. A server of this version ignores those headers anyway, but verdicts
+ * and advice would otherwise assume that the headers protect the clients.
  */
 function removeIndex(scenario: Scenario): Scenario {
   const { clients, steps } = scenario

@@ -271,8 +271,8 @@ type ArrivalPattern =
       /** The number of jobs that start together. The overall rate stays the same. */
       readonly burst?: number
       /**
-       * For a constant rate, the times at which jobs are due instead of even intervals. A scenario file cannot set
-       * them.
+       * With a constant rate, the jobs start at these times instead of at even intervals. A scenario file cannot set
+       * this option.
        */
       readonly dueTimes?: readonly Micros[]
     }

@@ -41,7 +41,7 @@ interface SyntaxProblem {
 
 type ReadYaml = Source | { readonly problems: readonly SyntaxProblem[] }
 
-/** `at` is the path that the text's value has in its file, as with `--set`. */
+/** Parses YAML. If the text is only one value of a file, as with `--set`, `at` is the path of that value. */
 export function readYaml(text: string, at: string = ''): ReadYaml {
   if (text.length > TEXT_LENGTH_MAX) {
     return {
@@ -132,13 +132,14 @@ const IDLE_MERGE = '`<<` merges only mappings, so it is an ordinary key here: wr
 /** The paths of the server's version, in a configuration of `serve` and in a scenario. */
 const VERSION_PATHS: ReadonlySet<string | null> = new Set(['version', 'server.version'])
 
-/** Returns the path of a key if it can lead to a version, and otherwise null. */
+/** Returns the path of `key` in the mapping at `at`, or null if that mapping cannot contain the server's version. */
 const enter = (at: string | null, key: string): string | null =>
   at === '' ? key : at === 'server' ? `${at}.${key}` : null
 
 /**
- * Returns a version such as 1.10 as it is written, because YAML reads it as the number 1.1. A program that wrote JSON
- * has lost that zero already, so such a number stays a number, and is refused. `1.0` is the format of a scenario.
+ * Returns a version such as 1.10 as it is written, because YAML reads it as the number 1.1. Returns null for a number
+ * that a program may have written as JSON, because a trailing zero would be lost already. Also returns null for 1.0,
+ * which is the version of the scenario format.
  */
 function readVersion(node: unknown, key: unknown): string | null {
   if (!isScalar(node) || typeof node.value !== 'number' || node.value === 1) return null

@@ -1,4 +1,4 @@
-/** Plans the repeats that move a single outage into a job, if the outage fell between two jobs in the first run. */
+/** Plans repeats of a run in which an outage fell between two jobs. Each repeat moves the outage into a job. */
 
 import { formatDuration, micros, milliseconds } from '@fourtwelve/protocol'
 import { OUTAGE_TIMES_MAX, RECOVERY, type ClientAtOutage } from '../evaluate/outage-requests.ts'
@@ -9,11 +9,13 @@ import type { Timeline } from './run-timeline.ts'
 import type { ScenarioRun } from './scenario.ts'
 
 /**
- * An outage gets one repeat for each client. Further repeats may take this many events, which is enough for rare jobs.
+ * An outage is always moved into one job of each client. Any further repeats may simulate this many events in all,
+ * which is enough for clients whose jobs are rare.
  */
 const FURTHER_EVENTS_MAX = 15_000
 /**
- * If a client's recorded requests all follow within this time, the outage counts as tested at every stage of its job.
+ * An outage is not moved for a client that sends `OUTAGE_TIMES_MAX` requests within this time after the outage starts.
+ * Such a client is so busy that the outage has already been tested at every stage of its job.
  */
 const DENSE_TIME = milliseconds(250)
 
@@ -51,8 +53,8 @@ export const listSingleOutages = (
   })
 
 /**
- * Lists the times of requests to which the outage can be moved, the nearest first. The outage keeps its order among the
- * other single faults.
+ * Lists the times of a client's requests, to which the outage can be moved, with the nearest first. A time is left out
+ * if the outage would change its order with another fault that occurs only once.
  */
 function listMoments(
   { faults, duration }: Scenario,

@@ -31,7 +31,10 @@ import { listSingleOutages } from './single-outages.ts'
 
 /** A run needs about this many spikes or faults to judge a threshold such as `rate<1%`. */
 const DECIDING_PERIODS = 5
-/** One spike represents the others only if this many jobs start during it, and its period is this many times longer. */
+/**
+ * One spike of lag is typical of all spikes only if at least this many jobs start during it, and the time from one
+ * spike to the next is at least this many times its length.
+ */
 const TYPICAL_SPIKE_MIN = 10
 /** A condition that picks its nodes at random gets this many repeats, so that it very likely hits each role. */
 const RANDOM_REPEATS = 12
@@ -148,7 +151,10 @@ function listSpikes(scenario: Scenario, timeline: Timeline): readonly UnmetCondi
   return [{ kind: 'spike', name, occurred, needed, roundToPeriods, repeatsMin, plan, remove: removeSpikes }]
 }
 
-/** Returns whether the first period has exactly one spike, and its jobs fare like those of any later period. */
+/**
+ * Returns whether the first period of the spikes is typical of all later ones: it has exactly one whole spike, and
+ * nothing else changes over time.
+ */
 function arePeriodsAlike(scenario: Scenario, spikes: Spikes, first: number, { gap }: Timeline): boolean {
   const { every, jitter } = spikes
   const length = spikes.for + spikes.add

@@ -1,7 +1,7 @@
 /**
- * Finds a closed loop whose jobs take no simulated time, so that each session would run a million jobs a second. This
- * is checked while the jobs run, because the file does not show whether they will wait for a write, a retry or another
- * node.
+ * Detects a closed loop (a client that starts a job whenever the previous one ends) whose jobs take no simulated time,
+ * so that each session would run a million jobs a second. The check is made while the jobs run, because the file does
+ * not show whether they will wait for a write, a retry or another node.
  */
 
 import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
@@ -12,9 +12,12 @@ import { getWrittenName } from '../model/situation.ts'
 import { THINK_MIN } from '../run/clients.ts'
 import { GivenError } from './given-requests.ts'
 
-/** The most jobs that a loop may run at a million a second or more. Simulating them takes a few seconds. */
+/**
+ * A simulation is refused if a loop would run more than this many jobs that take no simulated time. Simulating this
+ * many takes a few seconds.
+ */
 const INSTANT_JOBS_MAX = 200_000
-/** A loop's pace is measured over at least `jobs` jobs, and at least `ofSession` jobs for each of its sessions. */
+/** A loop's rate of jobs is measured over at least `jobs` jobs, and at least `ofSession` jobs for each session. */
 const WINDOW = { jobs: 10_000, ofSession: 20 }
 
 const ADVICE = 'Give its `arrival` a `think` time such as 10ms, set `network.client`, or bound it with `flows_max`.'
@@ -27,11 +30,14 @@ export class InstantLoopError extends GivenError {}
 
 interface LoopWatch {
   readonly onJob: (job: FinishedJob) => void
-  /** Returns the error for a loop that has run too many jobs without duration, or is certain to. */
+  /**
+   * Returns an error if a loop has run too many jobs that take no simulated time, or is certain to. Otherwise returns
+   * null.
+   */
   readonly findError: () => InstantLoopError | null
 }
 
-/** Returns whether only the duration of its jobs keeps a client from running a million of them a second. */
+/** Returns whether a client starts each job as soon as the previous one ends, with no limit on the number of jobs. */
 const isUnpausedLoop = ({ arrival, flowsMax, scheduled }: ClientLoad): boolean =>
   arrival.kind === 'closed' && arrival.think <= THINK_MIN && flowsMax === null && scheduled === undefined
 
@@ -54,7 +60,10 @@ function findFirstChange({ duration, faults, steps, given, clients, lag }: Scena
   )
 }
 
-/** Returns null if the scenario has no loop to watch. `remark` is called once for each loop that is found. */
+/**
+ * Watches for closed loops whose jobs take no simulated time, and calls `remark` once for each. Returns null if no
+ * client of the scenario can be such a loop.
+ */
 export function watchLoops(scenario: Scenario, remark: (text: string) => void): LoopWatch | null {
   const loops = new Map(
     scenario.clients.filter(isUnpausedLoop).map((load) => [load.name, { load, jobs: 0, since: 0, total: 0 }]),

@@ -1,7 +1,7 @@
 /**
  * Plans a repeat in which a fault of the file causes a long election.
  *
- * Invariant: the repeat differs from the first run only in its seed, so its harm can happen to the file as it stands.
+ * Invariant: the repeat differs from the first run only in its seed, so any harm is possible with this file.
  */
 
 import { formatDuration, micros, MICROS_PER_MS, type HistoryRecord } from '@fourtwelve/protocol'
@@ -13,11 +13,14 @@ import { NOTHING_GIVEN } from '../schema/given.ts'
 import { startRun, type OnProgress } from './start-run.ts'
 
 /**
- * The longest of this many elections is near the 97.5th percentile. An election has no maximum, because it can be lost
- * again and again. The seeds do not depend on the file's seed, so that the verdict does not either.
+ * The search for a long election tries the seeds from 1 to this number, so the longest is near the 97.5th percentile.
+ * No worst case exists, because an election can fail again and again. The seeds are fixed, so that the verdict does not
+ * depend on the file's seed.
  */
 const SEEDS_MAX = 40
-/** A late fault gets fewer seeds, because all of them together may simulate only this many events. */
+/**
+ * All seeds together may simulate this many events, so fewer seeds are tried for a fault that comes late in the run.
+ */
 const EVENTS_MAX = 100_000
 
 interface Election {
@@ -27,8 +30,9 @@ interface Election {
 }
 
 /**
- * Returns null unless a single fault has caused an election while jobs ran. A step-down has no random length, and
- * repeated faults have repeats with other seeds of their own.
+ * Plans a repeat with the seed that gives the longest election. Returns null unless a fault that occurs once has caused
+ * an election while jobs ran. A step-down does not count, because its length is not random. A file with recurring
+ * faults is left out too, because it is already repeated with other seeds.
  */
 export function planLongElection(
   scenario: Scenario,
@@ -50,7 +54,10 @@ export function planLongElection(
   return { kind: 'election', name, occurred: true, needed: null, repeatsMin: 1, plan }
 }
 
-/** Simulates only the cluster and its faults, because requests hardly move the election timers of a seed. */
+/**
+ * Returns the longest election among the seeds. Only the cluster and its faults are simulated, because requests hardly
+ * affect the election timers.
+ */
 function findLongest(
   scenario: Scenario,
   starts: readonly number[],

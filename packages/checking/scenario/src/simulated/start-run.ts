@@ -47,7 +47,10 @@ export interface StartedRun {
   readonly simulation: Simulation
   /** The measurements so far. They are updated while the scenario runs. */
   readonly measurements: Measurements
-  /** Returns the error that `runToEnd` would throw by now. `runAtMost` throws none, because its events are limited. */
+  /**
+   * Returns the InstantLoopError that the jobs so far would make `runToEnd` throw, or null. `runAtMost` never throws
+   * that error, because its events are limited.
+   */
   findLoopError(): InstantLoopError | null
   /**
    * Runs the scenario to its end. Returns null if it does not end within `max` of simulated time. Throws

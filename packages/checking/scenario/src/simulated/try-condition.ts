@@ -22,7 +22,7 @@ export type RepeatResult = ReturnType<StartedRun['runAtMost']>
 export interface RepeatHarm {
   /** Describes the harm in a clause such as `3 of 20 jobs failed`. */
   readonly text: string
-  /** A failed step has the severity `fail`, as it has in the first run. */
+  /** The severity is `fail` if a step has failed, just as it would be in the first run. */
   readonly severity: 'fail' | 'threshold-missed'
   readonly cause: CountedCause | null
   /** The threshold that the repeat has missed, if that is the harm. */
