@@ -51,8 +51,8 @@ export function sweepData(sweep: SweepJson, result: Result, runs: SweepRuns): Co
       : { answers: { texts: listConclusions(sweep), costs: tabulateCosts(sweep) } }),
     advice: null,
     clients: null,
-    // A sweep with answers shows all rows first. Grouping them by their worst point would not help, because most
-    // searches begin with a value that fails.
+    // If the sweep reports which values work, all rows are shown and none is grouped. Grouping rows by their worst
+    // point would not help, because most searches begin with a value that fails.
     main: answers === undefined ? [] : curves.map(nameOf),
     exclusions: [...listSweepGaps(sweep), ...describeChargedLogin(sweep)],
     hasHandOver:

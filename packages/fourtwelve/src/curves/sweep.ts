@@ -48,7 +48,10 @@ export interface SweepOptions {
   readonly first: Scenario
   readonly replacesLinks: boolean
   readonly run: (scenario: Scenario) => Promise<JobTotals>
-  /** Judges a point as `run` does. If it is given, a point has the figures of that run instead of a larger sample. */
+  /**
+   * Judges a point as `run` does. Unless `judge` is null, each point has the figures of that one run instead of those
+   * of a larger sample.
+   */
   readonly judge: ((at: Coordinates, mitigation: Mitigation) => Promise<PointVerdict>) | null
   /** The points from an earlier run of the same sweep, which are not simulated again. */
   readonly known: readonly SweepPoint[]

@@ -29,7 +29,8 @@ export function completeRun<Run extends MeasuredRun>(report: Run, source: RunSou
   try {
     return { ...report, simulated: simulateWithRepeats({ ...scenario, expect }, source) }
   } catch (error) {
-    // The live report stands if the simulation refuses the scenario, as for a JWT's date or a loop without duration.
+    // The live report is returned alone if the scenario cannot be simulated, for example because of a JWT's date, or
+    // because the jobs of a closed loop would take no simulated time.
     if (error instanceof GivenError) return report
     throw error
   }

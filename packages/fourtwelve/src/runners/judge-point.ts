@@ -49,7 +49,7 @@ export async function judgePoint({ file, set, seed, mitigation, texts }: PointTa
   const scenario = mitigate(loaded.scenario, findings)
   const report = await judge(scenario, source, findings)
   const totals = totalsOf(report.run, scenario)
-  // Only failures other than a 412 can have a cause besides the lag.
+  // The jobs may fail even without lag only if some of them have failed with another error than a 412.
   const mayFailAnyway = report.result.verdict !== 'pass' && totals.failed > report.run.measurements.counts().failed_412
   const whyInvalid = [...explainInvalidTotals(totals), ...(mayFailAnyway ? explainOwnFailures(scenario) : [])]
   return { totals, summary: summarizeRun(report), whyInvalid }

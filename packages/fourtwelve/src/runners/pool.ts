@@ -68,8 +68,8 @@ export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean 
   JOBS_IN_THIS_THREAD_MAX
 
 /**
- * Returns whether a search is too short for threads. Only its first points count, because the later ones mostly wait
- * for each other.
+ * Returns whether a sweep's search is too short to gain from threads. Only its first points count, because each later
+ * point mostly has to wait for the result of the previous one.
  */
 export const isSearchTooShortForThreads = (firstPoints: readonly Scenario[]): boolean =>
   sumBy(firstPoints, estimateJobs) <= JOBS_IN_THIS_THREAD_MAX

@@ -17,8 +17,8 @@ export function limitInlining(work: 'comparison' | 'search'): void {
 }
 
 /**
- * Limits inlining when a run reports its progress for the second time. A shorter run is hardly optimized, and a changed
- * flag would cost it the cached code of the files that it loads later.
+ * Wraps `onProgress`, and limits V8's inlining at the second report of progress, which only a long run reaches. V8
+ * hardly optimizes a shorter run, and changing a flag would invalidate the cached code of the files loaded later.
  */
 export function tuneIfLong(onProgress: OnProgress): OnProgress {
   let reports = 0

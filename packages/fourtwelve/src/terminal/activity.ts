@@ -1,4 +1,7 @@
-/** Says what a command is doing while it prints nothing else: in one line on a terminal, and now and then in a log. */
+/**
+ * Shows what a command is doing while it prints nothing else: in one line on a terminal, and in occasional lines in a
+ * log.
+ */
 
 import type { Io, Output } from './io.ts'
 import { startProgressLine } from './output.ts'
@@ -7,19 +10,24 @@ import { startProgressLine } from './output.ts'
 export type ShowActivity = (doing: string, describe?: () => string) => void
 
 interface Activity {
-  /** Output through this Io clears the line on a terminal, and postpones the next line in a log. */
+  /** Output through this Io clears the progress line on a terminal, and postpones the next progress line in a log. */
   readonly io: Io
   readonly show: ShowActivity
   readonly end: () => void
 }
 
-/** A log gets a line after this much silence: soon if the line names a new phase, and otherwise rarely. */
+/**
+ * If the output is not a terminal, progress is printed after this many milliseconds without output. A new phase is
+ * reported sooner than the progress of the same phase.
+ */
 const LOG_AFTER_MS = { newPhase: 3_000, samePhase: 30_000 }
-/** On a terminal, the line returns this long after other output, so that it does not flicker between two lines. */
+/** On a terminal, the progress line is redrawn this long after other output, so that it does not flicker. */
 const REDRAW_AFTER_MS = 500
 const BYTES_PER_MB = 1_000_000
 
-/** Prints `beginning` at once, also in a log. */
+/**
+ * Starts reporting a command's progress. The text `beginning` is printed at once, even if the output is not a terminal.
+ */
 export function startActivity(io: Io, beginning?: string): Activity {
   const line = startProgressLine(io, beginning)
   const began = io.now()
@@ -66,7 +74,7 @@ export function watchReading(doing: string, { io, show }: Activity): Io {
   }
 }
 
-/** Shows `doing` until `work` ends or shows another phase. */
+/** Runs `work`, and shows the text `doing` as its progress until `work` ends or shows another text. */
 export async function showActivity<T>(
   doing: string,
   io: Io,

@@ -17,7 +17,8 @@ export interface TextSink {
   /** Finishes the file. A regular file appears at its path only now, and not at all if a write has failed. */
   close(): void
   /**
-   * Abandons the file, so that its path stays as it was, unless it is already closed. A device or pipe is only closed.
+   * Abandons the file unless it is already closed, so that any earlier file at its path remains. A device or a pipe is
+   * only closed.
    */
   discard(): void
 }
@@ -40,7 +41,7 @@ export interface Results {
   attempt(path: string, write: () => void): string | null
 }
 
-/** Commands write files only through `results`. */
+/** The input and output of a command. `createFile` is left out, so that commands write files only through `results`. */
 export interface Io extends Omit<Machine, 'createFile'> {
   readonly results: Results
 }

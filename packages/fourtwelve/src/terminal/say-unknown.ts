@@ -1,4 +1,4 @@
-/** Prints the verdict of `compare` or `sweep` beside a format that has no place for it, such as CSV. */
+/** Prints an UNKNOWN verdict of `compare` or `sweep` to standard error, for formats such as CSV that cannot show it. */
 
 import type { Result } from '@fourtwelve/checker'
 import { formatResult } from '@fourtwelve/report'

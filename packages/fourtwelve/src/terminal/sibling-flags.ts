@@ -1,4 +1,7 @@
-/** Some commands spell a flag differently than others. The error for the other spelling names the command's own. */
+/**
+ * Suggests the right flag if the user types one that another command has for the same purpose, such as `--only` instead
+ * of `--mitigation`.
+ */
 
 export interface Suggestion {
   readonly error: RegExp

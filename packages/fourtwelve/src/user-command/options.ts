@@ -14,7 +14,7 @@ export function readTimeout(text: string): number {
   throw new InvalidArgumentError(`Use a time such as 30s or 5m, up to ${TIMEOUT_HOURS_MAX}h.`)
 }
 
-/** An empty command, as from an unset variable, would always succeed. */
+/** Refuses an empty command, such as one from an unset variable, because it would always succeed. */
 export function readCommand(text: string): string {
   if (text.trim() !== '') return text
   throw new InvalidArgumentError('Give a shell command, in quotes.')

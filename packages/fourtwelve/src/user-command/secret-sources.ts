@@ -10,7 +10,10 @@ export interface SecretSources {
   readonly env: Readonly<Record<string, string | undefined>>
 }
 
-/** The shell's variable PWD is a directory, although its name looks like that of a password. */
+/**
+ * Returns the data in which a secret is recognized by its name. The shell's variable PWD is left out, because it is a
+ * directory, although its name looks like that of a password.
+ */
 export const listNamedSecrets = ({ given, variables, env }: SecretSources): unknown => [
   given,
   variables,

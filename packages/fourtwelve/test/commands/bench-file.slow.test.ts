@@ -225,7 +225,7 @@ test('the rows of --over are checked by themselves, and each finds its own saved
   expect(saved.command).toBe(`fourtwelve bench a.yaml --over ${path}=n0,n1 --mitigation none --check`)
   files['main.json'] = JSON.stringify(saved)
   const { findings } = await bench(`--mitigation none --over ${path}=n1,n0 --baseline main.json`)
-  // A row that was paired with the other value would report the changed node.
+  // Each row must be compared with the saved row of the same value. Otherwise a finding would report a changed node.
   expect(findings.filter(({ code, text }) => code === 'scenario-changed' || text.includes('no such row'))).toEqual([])
   const fewer = await bench(`--mitigation none --over ${path}=n0 --baseline main.json`)
   expect(fewer.findings.map(({ text }) => text)).toContain(

@@ -1,4 +1,4 @@
-/** The fixed job of `bench` as a scenario: its rows, their turns, and their simulations. */
+/** Tests the built-in job of `bench` as a scenario: its rows, the turns that they take, and their simulations. */
 
 import { FIRST_READ_ROWS } from '@fourtwelve/benchmark'
 import { expect, test } from 'vitest'

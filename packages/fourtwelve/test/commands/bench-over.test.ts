@@ -1,4 +1,4 @@
-/** The rows that `bench FILE` plans for `--over` and `--check`, and how each output tells them apart. */
+/** Tests which rows `bench FILE` plans for `--over` and `--check`, and how each output distinguishes them. */
 
 import { drawFileJobs, formatRowsAsCsv, listFileRows, listFileTables, outlineFileRows } from '@fourtwelve/benchmark'
 import { expect, test } from 'vitest'

@@ -1,4 +1,6 @@
-/** The fixed job on live clusters: how its rate is lowered, and what ends or invalidates its rows. */
+/**
+ * Tests the built-in job of `bench` on live clusters: how its rate is lowered, and what ends or invalidates its rows.
+ */
 
 import { parseScenario } from '@fourtwelve/scenario'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
@@ -9,7 +11,7 @@ import { planTurns } from '../../dist/commands/bench/fixed/plan-turns.js'
 import { runTurns } from '../../dist/commands/bench/fixed/run-turns.js'
 import { readMitigation } from '../../dist/inputs/mitigation-option.js'
 
-/** All jobs are due at once, and no machine serves them within 20 ms. */
+/** At this rate, all jobs are due almost at once, and no machine serves them within 20 ms. */
 const TOO_FAST = { rate: 100_000, jobs: 300 }
 const SLOW = { rate: 20, jobs: 2 }
 const OPTIONS = { standbys: 1, mitigation: ['batch', 'new-token-forwarding'].map(readMitigation) }

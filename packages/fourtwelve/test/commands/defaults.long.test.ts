@@ -24,7 +24,7 @@ function prepare(variables: Environment = {}): (line: string, expectedCode?: num
 test('`mutants` catches every mutant within half of its seeds', async () => {
   const { mutants } = JSON.parse(await prepare()('mutants --json'))
   expect(mutants).toHaveLength(ALL_MUTANTS.length)
-  // A mutant that needs more seeds may well be missed after the next change to the generator.
+  // Each mutant must be caught by seed 125. One that needs more could be missed after the next change to the generator.
   expect(mutants.filter(({ seed }: { seed: number }) => !(seed <= 125))).toEqual([])
 })
 

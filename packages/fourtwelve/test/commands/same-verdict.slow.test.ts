@@ -30,7 +30,7 @@ const FILES = {
   'pki.yaml': ONLY_CLIENTS.replace('get: sys/mounts', 'post: sys/mounts/pki, body: { type: pki }'),
 }
 
-/** The cluster starts for the first command that names ADDRESS. */
+/** The cluster is started when the first command with the placeholder ADDRESS runs. */
 let cluster: Awaited<ReturnType<typeof startCluster>> | undefined
 afterAll(() => cluster?.stop())
 

@@ -1,4 +1,7 @@
-/** After any error, the file of each flag has the earlier result or a whole new one, and the exit code is 4. */
+/**
+ * Tests that after any error, each output file has either its earlier content or a whole new result, and that the exit
+ * code is 4.
+ */
 
 import { startCluster, type TestCluster } from 'fourtwelve'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -38,7 +41,7 @@ interface Row {
   /** The command line, in which `%` stands for the input, and `@` for the flags. */
   readonly line: string
   readonly input: readonly [right: string, mistaken: string]
-  /** Each flag has its value, and the names of its files if the value is a directory. */
+  /** The flags that write files. Each has its value, followed by the names of its files if the value is a directory. */
   readonly flags: readonly (readonly [flag: string, value: string, ...files: string[]])[]
   readonly before?: string
 }
@@ -125,7 +128,8 @@ describe.skipIf(shouldSkip(whyNot) || (IS_LONG && lacks('unshare', '-rm', 'true'
     expect(first.code, first.errors).toBeLessThan(4)
     expectWhole(listFiles())
 
-    // Without a second flag, standard output is the file that cannot be written. `--save` refuses a device at once.
+    // Each flag in turn writes to `/dev/full`, except `--save`, which refuses a device at once. If the command has only
+    // one flag, its standard output goes there instead.
     const devices = row.flags.filter(([flag, , ...files]) => flag !== '--save' && files.length === 0)
     for (const full of row.flags.length === 1 ? [null] : devices) {
       const others = row.flags.filter((flag) => flag !== full)
@@ -149,7 +153,7 @@ describe.skipIf(shouldSkip(whyNot) || (IS_LONG && lacks('unshare', '-rm', 'true'
     expectWhole(listFiles())
   })
 
-  // `serve` removes its ready file when it ends, so an earlier one is that of a server that still runs.
+  // `serve` removes its ready file when it ends, so the earlier file in this test names a process that still runs.
   test('survives each error of serve --ready-file', async () => {
     const { cwd, run, read } = prepare()
     const earlier = `${JSON.stringify({ version: 1, pid: process.pid, cluster_id: 'a', root_token: 'b' }, null, 2)}\n`

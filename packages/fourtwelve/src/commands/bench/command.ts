@@ -63,7 +63,7 @@ const USED_BY: Readonly<Record<string, readonly ((typeof TABLE_NAMES)[number] | 
   ...Object.fromEntries(listProgramOptions().map((option) => [option.name(), [PROGRAM] as const])),
 }
 
-/** Says what to do instead, if a flag is refused with a file or with a command. */
+/** Maps flags that `bench` refuses with a scenario file, or with a command, to advice on what to use instead. */
 const ALTERNATIVES: Readonly<Record<typeof FILE | typeof PROGRAM, Readonly<Record<string, string>>>> = {
   [FILE]: {
     only: 'To choose rows, use --mitigation.',

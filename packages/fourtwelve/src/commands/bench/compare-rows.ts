@@ -29,7 +29,7 @@ import type { Plan, PlannedRow } from './plan-rows.ts'
 /** Says what a planned row is compared with. */
 export interface RowBaseline {
   readonly earlier: EarlierSide
-  /** This earlier scenario must be measured live, right before the row. */
+  /** The baseline's scenario if it must be measured live, right before the row. Otherwise it is null. */
   readonly toMeasure: Scenario | null
 }
 
@@ -38,7 +38,10 @@ function listKeys({ name, scenario, over }: PlannedRow): SavedRun['keys'] {
   return [name, lag, standbys, identifyOver(over)]
 }
 
-/** A key is ignored if it has only one value in both results, so that a pull request may change it. */
+/**
+ * Finds the saved run with the same mitigation, lag, number of standbys and values of `--over` as the row. A key with
+ * only one value in each result is ignored, so that a pull request may change it.
+ */
 function findSavedRun(row: PlannedRow, rows: readonly PlannedRow[], saved: readonly SavedRun[]): SavedRun | undefined {
   let matches = saved
   for (const [at, key] of listKeys(row).entries())
@@ -88,7 +91,7 @@ export async function planBaselines(
 
 function planLiveRun(earlier: EarlierSide, { scenario }: PlannedRow): RowBaseline {
   const before = 'comparison' in earlier ? undefined : earlier.definition?.scenario
-  // Two measurements of the same scenario could differ only by noise.
+  // The earlier scenario is not measured if it has the same jobs, because the results could differ only by noise.
   if (before === undefined || haveSameJobs(before, scenario)) return { earlier, toMeasure: null }
   try {
     checkGiven(before)
@@ -100,12 +103,15 @@ function planLiveRun(earlier: EarlierSide, { scenario }: PlannedRow): RowBaselin
   return { earlier, toMeasure: before.runtime === 'simulation' ? null : { ...before, seed, duration } }
 }
 
-/** The earlier scenario is observed like a row, so that both put the same load on the machine. */
+/**
+ * Runs the baseline's scenario live. Its traffic is counted like that of a row, so that both put the same load on the
+ * machine.
+ */
 export const measureEarlier = async (scenario: Scenario, signal: AbortSignal | undefined): Promise<Samples> =>
   takeSamples(await runLive(scenario, countTraffic(), signal))
 
 interface MeasuredPair extends Pick<Side, 'origin' | 'samples' | 'simulated'> {
-  /** These are the samples of the earlier scenario, if it was measured live. */
+  /** The samples of the baseline's scenario, or null if that scenario was not measured live. */
   readonly earlierSamples: Samples | null
 }
 

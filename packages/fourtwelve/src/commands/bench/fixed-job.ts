@@ -47,7 +47,8 @@ export async function benchFixedJob(
   // Less inlining saves CPU time, because the benchmark's simulations are as short as those of a comparison.
   limitInlining('comparison')
   const signal = io.watchSignals?.()
-  // The first read stops its own clusters after a signal. Those of the other tables end with this process.
+  // After a signal, the code for the table `first-read` stops its own clusters. For the other tables, this process
+  // simply exits, which ends their clusters.
   const exitAtNextSignal = (): void => exitAtSignal(io, () => undefined)
   if (!chooseTables(flags.only).has('first-read')) exitAtNextSignal()
   const result = await measureForwarding(

@@ -53,11 +53,13 @@ export interface Outcome {
   readonly rows: readonly JsonRow[]
   /** JSON adds these fields to the rows of a file. They are no columns of the CSV. */
   readonly samples?: readonly RowSample[]
-  /** JSON has these fields of a file or a program, for a later comparison. */
+  /**
+   * The fields that `--json` adds for a scenario file or a program, so that `--baseline` can compare with them later.
+   */
   readonly saved?:
     | { readonly baseline_format: number; readonly scenario: string; readonly source: Source }
     | { readonly program_format: number; readonly workload: string; readonly settings: object }
-  /** These lines show how a run of a program has failed. No file gets them, because a mask can miss a secret. */
+  /** The output of a failed run of the user's program. It is written to no file, because masking can miss a secret. */
   readonly output?: readonly string[]
   readonly whyInvalid: string | undefined
   /** Maps each mitigation that has no row to the reason. */

@@ -6,7 +6,7 @@ import { UserError } from '@fourtwelve/text'
 import { applyCoordinates } from '../../inputs/over-option.ts'
 import type { BenchFlags } from './outcome.ts'
 
-/** Each combination takes seconds of real time for every mitigation. */
+/** `--over` may give at most this many combinations of values, because each takes seconds for every mitigation. */
 const POINTS_MAX = 100
 
 /** Maps the paths that a flag of `bench` replaces to that flag. */

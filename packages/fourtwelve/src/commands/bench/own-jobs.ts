@@ -150,7 +150,9 @@ function listHints(file: string, flags: BenchFlags, rows: readonly MeasuredRow[]
   return rows.every(({ failed }) => failed > 0) ? [`to see why jobs fail: npx fourtwelve run ${input}`] : []
 }
 
-/** Says what the runs have left out of the file. With `--check`, the result of each row says so instead. */
+/**
+ * Lists findings about the parts of the file that the runs did not test. With `--check`, each row reports them instead.
+ */
 function listOmissions(scenario: Scenario, unmet: readonly Unmet[]): readonly Finding[] {
   const keys = unmet.flatMap(({ kind, name }) => (kind === 'setting' ? name : []))
   return [

@@ -28,7 +28,9 @@ export interface PlannedRow extends Pick<Point, 'over'> {
 }
 
 export interface Plan {
-  /** This scenario has the flags applied, with the first value of each list, but no mitigation. */
+  /**
+   * The file's scenario without a mitigation. A flag with several values, such as `--lags`, is applied with its first.
+   */
   readonly scenario: Scenario
   readonly rows: readonly PlannedRow[]
   readonly notApplicable: Readonly<Record<string, string>>
@@ -81,7 +83,8 @@ const listIdleValues = (rows: readonly PlannedRow[]): readonly string[] =>
   })
 
 export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
-  // A check of other rows would fail a good file because of a client that the user does not have.
+  // By default, `--check` judges only the file as it is. The other rows could fail a good file with a client that the
+  // user does not have.
   const defaults = flags.check === true ? ['none'] : DEFAULT_ROWS
   const { standbys = [undefined], lags = [undefined], mitigation = defaults.map(readMitigation) } = flags
   const points = listPoints(flags)

@@ -11,7 +11,7 @@ import type { BenchFlags, Outcome } from './outcome.ts'
 
 export interface BenchCall {
   readonly file: string | undefined
-  /** These are the words after `--`. */
+  /** The user's command and its arguments, which follow `--`. */
   readonly words?: readonly [string, ...string[]] | undefined
   readonly flags: BenchFlags
 }

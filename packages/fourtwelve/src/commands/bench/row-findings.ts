@@ -1,11 +1,11 @@
-/** Names the run behind each row, and says which run a finding is about. */
+/** Labels the findings of `bench` with the run that they are about, such as `go at 100ms`. */
 
 import { describeOver, type FileRow } from '@fourtwelve/benchmark'
 import type { Finding } from '@fourtwelve/checker'
 import { count } from '@fourtwelve/text'
 import type { Compared } from '@fourtwelve/verdict'
 
-/** Returns a name for the run behind a row, which differs from those of the other runs in `rows`. */
+/** Returns a name such as `go at 100ms` for the run that produced a row. No other run in `rows` has that name. */
 export const labelRun = ({ name, lagLabel, standbys, over }: FileRow, rows: readonly FileRow[]): string =>
   `${name} at ${lagLabel}${rows.some((row) => row.standbys !== standbys) ? ` with ${count(standbys, 'standby')}` : ''}${describeOver({ over })}`
 
@@ -17,12 +17,17 @@ export const listRowFindings = (rows: readonly FileRow[]): readonly Finding[] =>
     ),
   )
 
-/** The rows of all clients in a run share one check. */
+/**
+ * Returns one row for each run. With `--by-client`, a run has a row for each client, and those rows share one `check`.
+ */
 export const listRuns = (rows: readonly FileRow[]): readonly FileRow[] => [
   ...new Map(rows.map((row) => [row.check, row])).values(),
 ]
 
-/** Each finding begins with the name of its run, unless all of several runs have it or it is about the file. */
+/**
+ * Lists the findings of the comparisons with a baseline. Each begins with the name of its run, unless it is about the
+ * whole file, or several runs were compared and all have it.
+ */
 export const listChangeFindings = (runs: readonly (Compared & { readonly label: string })[]): readonly Finding[] =>
   runs.flatMap(({ label, findings }) =>
     findings.map((one) => {

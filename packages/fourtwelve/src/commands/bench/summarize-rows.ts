@@ -28,14 +28,17 @@ import type { BenchFlags, Outcome } from './outcome.ts'
 import { formatOutcome } from './print-outcome.ts'
 import { labelRun, listChangeFindings, listRowFindings, listRuns } from './row-findings.ts'
 
-/** A single run shows all its figures if they fit into this many lines, and else those that may be worse. */
+/**
+ * If only one run is compared with a baseline, all its figures are shown if they fit into this many lines. Otherwise
+ * only those that may be worse are shown.
+ */
 const CHANGE_LINES_MAX = 10
 
 export interface MeasuredRow extends FileRow {
   readonly sample: Sample
-  /** Only `--json` and `--baseline` need a simulation. */
+  /** The sample from a simulation of the same jobs, or null. Only `--json` and `--baseline` need that simulation. */
   readonly simulated: Sample | null
-  /** These are the samples of each client of the row's run. */
+  /** The sample of each client in the run that produced this row. */
   readonly samples: Samples
   readonly flags: SourceFlags
   /** The time of an empty program, which ran between the runs of the user's program to measure the machine's speed. */
@@ -49,7 +52,7 @@ export interface Measured extends Pick<Outcome, 'origin' | 'notApplicable' | 'co
   readonly findings: readonly Finding[]
   /** These findings count only without `--check`, which uses the `check` of each row instead. */
   readonly remarks: readonly Finding[]
-  /** The screen shows these commands, unless `--check` passes. */
+  /** Commands that the user could run next. They are shown unless `--check` passes. */
   readonly hints: readonly string[]
 }
 
@@ -58,7 +61,7 @@ export function summarizeRows(measured: Measured, flags: BenchFlags, io: Io): Ou
   const { rows } = jobs
   const whyInvalid = explainInvalidFile(jobs)
   const isVerbose = flags.verbose === true
-  // The rows of all clients in a run share their samples, and one comparison.
+  // Each run is listed only once, although `--by-client` gives it several rows, which share their `samples`.
   const compared = [...new Map(rows.map((row) => [row.samples, row])).values()].flatMap((row) => {
     const one = comparisons.get(row.samples)
     return one === undefined ? [] : [{ ...one, label: labelRun(row, rows) }]
@@ -88,7 +91,8 @@ export function summarizeRows(measured: Measured, flags: BenchFlags, io: Io): Ou
     return { ...screen, results, ...(passed !== '' && { verdict: formatVerdict('pass', passed, style) }) }
   }
   const plain = summarize(PLAIN)
-  // A comparison with a baseline needs only one valid row, because noise must not fail a pull request.
+  // Invalid rows cause only a warning if a valid row was compared with the baseline, because a noisy machine must not
+  // fail a pull request.
   const invalid = listFindings('not-valid', hasCompared ? 'warning' : 'inconclusive', whyInvalid ?? null)
   const findings = [
     ...measured.findings,

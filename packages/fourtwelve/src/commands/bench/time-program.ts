@@ -1,4 +1,6 @@
-/** Times the user's own program for `bench -- COMMAND`, and turns its runs into the rows that a file has. */
+/**
+ * Times the user's own program for `bench -- COMMAND`, and turns its runs into the same rows as for a scenario file.
+ */
 
 import type { Words } from '@fourtwelve/grader/client-process'
 import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
@@ -57,7 +59,8 @@ export async function benchProgram(
     const remark = ignored === null ? null : mask.maskText(ignored)
     const isChecked = flags.check === true && (row !== reference || plan.isReferenceAsked)
     const hasMissedLag = hasLag(row) && !jobs.some(({ hasMetLag }) => hasMetLag)
-    // A program may pass by outlasting a lag that the user has stated, but not by outlasting the default.
+    // If no request has reached a lagging standby, `--check` passes only if the user has chosen the lag. With the
+    // default lag, the program counts as untested.
     const isUntested = isChecked && hasMissedLag && plan.isLagDefault && readsOnStandbys(row)
     const harm = [
       ...listHarmedJobs(jobs),
@@ -157,7 +160,10 @@ interface Measurement {
   readonly row: MeasuredRow
   readonly compared: Compared | undefined
   readonly remark: string | null
-  /** The row has a lag, but no request has reached a standby that was behind, and its check does not say so. */
+  /**
+   * Whether the row has a lag, but no request has reached a standby that was behind, and `--check` has not reported
+   * that.
+   */
   readonly hasMissedLag: boolean
 }
 
@@ -166,7 +172,10 @@ const describeRow = ({ name, served }: ClusterRow): ClusterFacts & { readonly na
   ...describeCluster(served),
 })
 
-/** Only `none` gets this note, because the other rows are meant to avoid the lag. */
+/**
+ * Lists a note for each lag at which no request has reached a standby that was behind. Only the row `none` gets the
+ * note, because the mitigations are meant to avoid the lag.
+ */
 const listMissedLags = (all: readonly Measurement[]): readonly Finding[] =>
   listFindings(
     'lag-not-met',
@@ -178,7 +187,10 @@ const listMissedLags = (all: readonly Measurement[]): readonly Finding[] =>
     ),
   )
 
-/** Further runs cannot change the verdict once a figure is worse. */
+/**
+ * Lists the rows whose comparison with the baseline needs more runs. The list is empty once any figure is worse,
+ * because further runs cannot change the verdict.
+ */
 function listUndecided(
   rows: readonly ClusterRow[],
   compare: (row: ClusterRow) => Compared | undefined,

@@ -199,7 +199,8 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
     if (report.result.verdict !== 'pass') printWarnings()
     print(report, options, io)
     if (options.report !== undefined) {
-      // Loading the page's code would add a tenth to the time of a comparison that needs none.
+      // The report's code is loaded on demand, because it would add a tenth to the time of a comparison without
+      // `--report`.
       const { writeReport } = await import('../../page/write-page.ts')
       const { comparisonData } = await import('../../page/comparison-data.ts')
       const { lag: _, only: _only, ...withoutLag } = options

@@ -57,7 +57,7 @@ export function addExplainCommand(program: Command, { io, finish }: CommandConte
     .addHelpText('after', EXAMPLES)
     .action(async (inputs: readonly string[], { json }: { readonly json?: true }) => {
       const explainer = new Explainer()
-      // No line appears before the first input, because the user may be about to paste it.
+      // No progress line appears before the first input, because the user may be about to paste that input.
       const activity = startActivity(io)
       const streamed = await streamInputs(
         inputs.length === 0 ? ['-'] : inputs,

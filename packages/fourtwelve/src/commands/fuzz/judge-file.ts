@@ -59,8 +59,8 @@ export function judgeFile(file: Omit<RunSource, 'options'>, flags: Flags, scenar
 }
 
 /**
- * Repeats the file as `run` does. The seeds draw only lags, so they can miss the file's own faults, spikes, traces and
- * unlucky jobs.
+ * Runs the file and its repeats as `run` does. The fuzzer's seeds vary only the lags, so they can miss harm from the
+ * file's own faults, spikes and traces, or from unlucky routes.
  */
 function repeatFile(
   file: Omit<RunSource, 'options'>,
@@ -96,7 +96,8 @@ function simulateWhole(scenario: Scenario, source: RunSource): RunReport {
 }
 
 /**
- * A file with more jobs than this is not run as a whole, because --for could not stop that. Only its unlucky jobs are.
+ * A file with more jobs than this is not run as a whole, because `--for` could not interrupt that run. Only a few of
+ * its jobs are simulated, with the worst routes and waits.
  */
 const WHOLE_RUN_JOBS_MAX = 2_000
 

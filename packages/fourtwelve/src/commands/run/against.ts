@@ -126,7 +126,7 @@ function printResult(
   }
   const heading = hasOtherFiles ? `${result.scenario} (${result.file})` : result.scenario
   stdout.write(writeResultMarkdown(result, heading, command))
-  // The log of a CI step gets the verdict, if the Markdown goes to a file.
+  // If the Markdown is redirected to a file, the verdict also goes to standard error, so that a CI log shows it.
   if (!stdout.isTerminal)
     stderr.write(`${formatResult(result, result.reason, textStyle(stderr, env)).verdict.join('\n')}\n`)
 }

@@ -13,7 +13,9 @@ function shortenPath(file: string): string {
 
 const getName = (one: LoadedFile): string => ('scenario' in one ? one.scenario.name : one.file)
 
-/** Returns the label of each file in a list, such as `01` for `01-fresh-token.yaml`. All have the same width. */
+/**
+ * Returns a short label for each file, such as `01` for `01-fresh-token.yaml`. All labels are padded to the same width.
+ */
 export function listLabels(files: readonly string[]): readonly string[] {
   const short = files.map(shortenPath)
   const labels = files.map((file, at) =>

@@ -4,7 +4,10 @@ import { formatDuration, micros, seconds, wholeSeconds, type Micros } from '@fou
 import type { OnProgress } from '@fourtwelve/scenario/simulated'
 import type { ShowActivity } from '../../terminal/activity.ts'
 
-/** Without a `planned` time, the phase consists of many short runs, whose times say nothing about its progress. */
+/**
+ * Returns a listener that shows how far a simulation has come. Without a `planned` duration, it shows only `doing`,
+ * because the phase then consists of many short runs, whose times say nothing about its progress.
+ */
 export function watchPhase(show: ShowActivity, doing: string, planned?: number): OnProgress {
   if (planned === undefined) return () => show(doing)
   const describe = (time: Micros): string =>

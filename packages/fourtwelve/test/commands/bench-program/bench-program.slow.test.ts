@@ -1,4 +1,7 @@
-/** `bench -- COMMAND` with real programs. A lag of a minute outlasts every run, so no result depends on the machine. */
+/**
+ * Tests `bench -- COMMAND` with real programs. A lag of a minute outlasts every run, so no result depends on the
+ * machine.
+ */
 
 import { describe, test } from 'vitest'
 import { leaveToLong, sampleRows } from '../../../../../test/kit/long-tests.ts'
@@ -37,7 +40,8 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
     expect(result.rows.slice(0, 2).map((row) => row.job_time_ms)).toEqual([{ p50: expect.any(Number) }, { p50: null }])
     const addresses = read('addresses').trim().split('\n')
     const order = addresses.map((one) => [...new Set(addresses)].indexOf(one)).join('')
-    // The row without lag repeats a run that has overtaken a standby.
+    // Consecutive runs of row 0, which has no lag, count as one. That row repeats a run that was quicker than a
+    // standby.
     expect(order.replaceAll(/0+/g, '0')).toBe('012340123443210')
   })
 
@@ -116,7 +120,7 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
   })
 
   test('--check fails a program that fails only in the warm-up of a row', async (context) => {
-    // The first address is that of the row without lag.
+    // The script fails on its first run against each cluster, except the first cluster, which is the one without lag.
     const script = `${CLIENT} retries; echo $VAULT_ADDR >> runs
       [ $VAULT_ADDR = $(head -n 1 runs) ] || [ $(grep -cx $VAULT_ADDR runs) -gt 1 ]`
     const { code, said } = await createProject(context).run('--check --jobs 2 --mitigation active-only', script)
@@ -209,7 +213,7 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
     saveWith(60_000)
     const same = await run(`${flags} 2 --baseline base.json`, script)
     expect([same.code, JSON.parse(same.out).rows[0].jobs]).toEqual([0, 10])
-    // Half of the earlier runs were slower, so ten runs cannot decide.
+    // Half of the baseline's runs are far slower than the new ones, so `bench` needs more than ten runs to decide.
     saveWith(0)
     const slower = await run(`${flags} 10 --baseline base.json`, `sleep 0.01; ${script}`)
     expect([slower.code, slower.said]).toEqual([3, expect.stringMatching(/Worse than the baseline.* job time p50/)])
@@ -234,7 +238,7 @@ describe.skipIf(lacks('vault', 'version'))('with the real vault', () => {
       if (token !== null) write('home/.vault-token', token)
       const { code, said } = await run('--no-token --check --jobs 1 --mitigation active-only', SCRIPT)
       expect(code, said).toBe(0)
-      // Only the token of the last run may get a copy.
+      // At most one discarded token file may remain, which is that of the last run.
       expect(list('home').filter((name) => /discarded-\d+$/.test(name)).length).toBeLessThanOrEqual(1)
       expect(list('home').includes('.vault-token') ? read('home/.vault-token') : null).toBe(token)
     },

@@ -1,4 +1,4 @@
-/** The mistakes that `bench -- COMMAND` refuses before it starts anything, and its comparison with a baseline. */
+/** Tests the mistakes that `bench -- COMMAND` refuses before it starts anything, and its comparison with a baseline. */
 
 import { expect, test } from 'vitest'
 import { readProgramBaseline } from '../../../dist/commands/bench/program/compare-runs.js'
@@ -62,7 +62,7 @@ test("the configuration gives the lag, and its version rules out a mitigation's 
 const TRAFFIC = { code: 0, isStale: false, forwarded: 0, activeRequests: 1, rejections: 0 }
 const sampleTime = (ms: number) => sampleJobs(Array.from({ length: 20 }, () => ({ ...TRAFFIC, ms })))
 
-// The baseline's program has taken 50 ms, and its calibration 30 ms.
+// In the baseline, the program took 50 ms, and the empty program that measures the machine's speed took 30 ms.
 test.each([
   ['a slower program', 150, 33, 'threshold-missed', 'Worse than the baseline'],
   ['a busy machine', 150, 75, 'inconclusive', 'This machine is slower than when'],

@@ -1,4 +1,4 @@
-/** How `run --baseline` reads a baseline, and matches its files. */
+/** Tests how `run --baseline` reads a baseline, and matches its files. */
 
 import { readTextFile } from '@fourtwelve/files'
 import { main } from 'fourtwelve/commands'

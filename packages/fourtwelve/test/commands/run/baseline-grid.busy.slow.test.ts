@@ -1,4 +1,7 @@
-/** `run --baseline` fails a grid of regressions and passes harmless edits, with both kinds of baseline. */
+/**
+ * `run --baseline` fails for a grid of regressions and passes harmless edits, whether the baseline is a scenario or a
+ * saved result.
+ */
 
 import { expect, test } from 'vitest'
 import { sampleRows } from '../../../../../test/kit/long-tests.ts'
@@ -98,7 +101,10 @@ function measureTimes({ lag }: File): Promise<Record<string, number>> {
   return times.get(key)
 }
 
-/** A pause before the login adds to the time of a job. A pause before the read replaces its wait for the standby. */
+/**
+ * Slows down `percent` of the jobs, so that the percentile `figure` rises by `size` percent. A pause before the login
+ * adds to the time of a job, whereas a pause before the read replaces its wait for the standby.
+ */
 async function slowDown(file: File, percent: number, figure: string, size: number): Promise<File> {
   const time = (await measureTimes(file))[figure]
   return percent === 100
@@ -117,7 +123,7 @@ const listSlowdowns = (shares: readonly (typeof SHARES)[number][], sizes: readon
       (size) => [`a ${figure} that rises by ${size}%`, (file: File) => slowDown(file, percent, figure, size)] as const,
     ),
   )
-/** The token of a job that pauses for this long has expired. */
+/** Lists edits that make a share of the jobs fail. Those jobs pause for 31 s, so that their token expires. */
 const listFailures = (percents: readonly number[]) =>
   percents.map(
     (percent) => [`${percent}% of new failed jobs`, (file: File) => addPause(file, 1, percent, 31_000)] as const,

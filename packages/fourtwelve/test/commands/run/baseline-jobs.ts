@@ -1,6 +1,6 @@
-/** Scenario files for the tests of `--baseline`. */
+/** Provides scenario files for the tests of `--baseline`. */
 
-/** A job of `app` gets one 412, and takes as long as its `wait`. */
+/** Returns a scenario in which each job gets one 412, and retries after `wait`, so that it takes that long. */
 export const writeJob = (wait: string, keys: string = '', name: string = 'app'): string => `${keys}
 lag: 50ms
 duration: 3s

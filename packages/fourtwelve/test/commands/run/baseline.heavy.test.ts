@@ -1,4 +1,4 @@
-/** `run --baseline` with one file, and `run --markdown`. */
+/** Tests `run --baseline` with one file, and `run --markdown`. */
 
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'

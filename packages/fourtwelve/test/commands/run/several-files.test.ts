@@ -1,4 +1,4 @@
-/** The files of one `run` have a common result, and are told apart. */
+/** Tests that `run` gives several files one common result, and shows which file each finding is about. */
 
 import { expect, test } from 'vitest'
 import { exitCodeOfResult } from '../../../dist/terminal/exit-codes.js'

@@ -1,4 +1,6 @@
-/** No job passes by luck with its nodes, its waits or the moment of an outage, and a failure names its cause. */
+/**
+ * Tests that a run cannot pass through lucky routes, waits or timing of an outage, and that a failure names its cause.
+ */
 
 import { describe, expect, test } from 'vitest'
 import { command } from '../../memory-io.ts'

@@ -129,7 +129,8 @@ test.each([
   expect([exited, flatten(out)]).toEqual([code, expect.stringContaining(` run of ${time}`)])
 })
 
-// An election takes 5 to 14 s. The seeds 2 and 4 draw ones that 11 retries outlast.
+// An election takes 5 to 14 s. With the seeds 2 and 4, it is short enough for 11 retries, so only the repeat with a
+// longer election can fail.
 test.each([
   [11, 3],
   [16, 0],

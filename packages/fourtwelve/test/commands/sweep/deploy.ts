@@ -1,4 +1,6 @@
-/** A job that logs in and reads, behind a load balancer that chooses among two standbys and the active node. */
+/**
+ * Provides a job that logs in and reads, behind a load balancer that chooses among two standbys and the active node.
+ */
 
 import { command } from '../../memory-io.ts'
 

@@ -26,9 +26,12 @@ import { planTurns, type SharedCluster } from './plan-turns.ts'
 import { runTurns } from './run-turns.ts'
 
 const DEFAULT_STANDBYS = 2
-/** The warm-up has a number of jobs instead of a time, so that V8 also optimizes the code on a slow machine. */
+/**
+ * The warm-up runs up to this many jobs. It counts jobs instead of time, so that V8 also optimizes the code on a slow
+ * machine.
+ */
 const WARM_UP_JOBS_MAX = 1600
-/** A table with few jobs warms up with as many jobs as this many of its rows have. */
+/** The warm-up runs at most this many times the jobs of one row, so that a small table gets a short warm-up. */
 const WARM_UP_ROWS = 20
 const WARM_UP_TIME_MAX = seconds(30)
 /** More simulated jobs would add little, because they differ only in the random waits between their retries. */
@@ -54,7 +57,7 @@ function planLag(options: Options, lagMs: number, pace: Pace): readonly SharedCl
   )
 }
 
-/** Runs `jobs` jobs as fast as the machine can, and returns the jobs a second that it has served in the second half. */
+/** Runs `jobs` jobs as fast as the machine can, and returns the rate in jobs a second during the second half. */
 async function warmUpAll(clusters: readonly SharedCluster[], jobs: number, signal?: AbortSignal): Promise<number> {
   const enough = new AbortController()
   const ended = AbortSignal.any([enough.signal, ...(signal ? [signal] : [])])
@@ -102,8 +105,8 @@ export async function measureFirstRead(
 }
 
 /**
- * Measures all lags at the first pace that the machine keeps up with, or else at the last pace. A table has only one
- * rate, so each pace begins again with the first lag.
+ * Measures all lags at the first pace (a rate and a number of jobs) that the machine keeps up with, or else at the last
+ * pace. A table has only one rate, so each pace begins again with the first lag.
  */
 export async function measureLags(
   options: Options,

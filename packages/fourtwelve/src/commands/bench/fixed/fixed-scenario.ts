@@ -1,4 +1,6 @@
-/** Defines the fixed job as a scenario, and applies a mitigation to it as to a file. */
+/**
+ * Defines the built-in job of `bench` as a scenario, so that a mitigation applies to it as it does to a user's file.
+ */
 
 import { DISTANT_CLIENT_MS, type Pace } from '@fourtwelve/benchmark'
 import type { Mitigation } from '@fourtwelve/comparison'
@@ -9,7 +11,7 @@ import { addMitigation } from '../../../inputs/mitigation-option.ts'
 export interface FixedSetup extends Pace {
   readonly lagMs: number
   readonly standbys: number
-  /** A distant client has the same network delay as the nodes have between them. */
+  /** Whether the client has the same network delay to the nodes as the nodes have between them, instead of none. */
   readonly isDistant?: boolean
 }
 
@@ -36,7 +38,7 @@ clients:
 
 /** Throws UserError if the mitigation does not apply to the fixed job. */
 export function loadFixedJob(mitigation: Mitigation, setup: FixedSetup): Scenario {
-  // The read goes straight to a standby, except in the row whose load balancer takes it to the active node.
+  // The read goes straight to a standby, except with `active-only`, which needs a load balancer that it can change.
   const text = writeScenario(setup, mitigation.name.split('+').includes('active-only') ? 'random' : 'n1')
   const loaded = loadRun('first-read.yaml', { set: [], acceptsOnlyInvariants: false }, () => ({ text }))
   if ('problems' in loaded) throw new Error(loaded.problems.join('\n'))

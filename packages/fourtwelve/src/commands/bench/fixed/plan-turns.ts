@@ -1,6 +1,6 @@
 /**
- * Joins the scenarios of several rows, so that their jobs take short turns. The speed of a machine drifts by more than
- * the cost of forwarding, and must affect all rows alike.
+ * Joins the scenarios of several rows of a table, so that their jobs take short turns. The speed of a machine drifts by
+ * more than the cost of forwarding, and short turns make that drift affect all rows alike.
  */
 
 import type { Pace } from '@fourtwelve/benchmark'
@@ -22,13 +22,16 @@ export interface Turn {
   readonly dueTimes: readonly Micros[]
 }
 
-/** The rows that need the same servers share a cluster. Each row is a client with the row's name. */
+/** A cluster that is shared by all rows that need the same servers. Each row runs as a client with the row's name. */
 export interface SharedCluster {
   readonly scenario: Scenario
   readonly turns: readonly Turn[]
 }
 
-/** The order is reversed in every other round, because whichever row runs last benefits from warm caches. */
+/**
+ * Lists the turns in which the rows run their jobs. The order is reversed in every other round, because whichever row
+ * runs last benefits from warm caches.
+ */
 function listTurns(names: readonly string[], { rate, jobs }: Pace): readonly Turn[] {
   const jobsPerTurn = Math.ceil(rate / TURNS_PER_SECOND)
   const findTime = (nth: number): Micros => micros(Math.round((nth * MICROS_PER_SECOND) / rate))
@@ -44,7 +47,10 @@ function listTurns(names: readonly string[], { rate, jobs }: Pace): readonly Tur
 
 const shareCluster = (a: Scenario, b: Scenario): boolean => isDeepStrictEqual([a.server, a.given], [b.server, b.given])
 
-/** Each row must have one client. All clusters together get `pace.rate` jobs a second. */
+/**
+ * Plans the clusters on which the rows take turns. Each row must have one client. All clusters together get `pace.rate`
+ * jobs a second.
+ */
 export function planTurns(rows: readonly NamedScenario[], pace: Pace): readonly SharedCluster[] {
   const turns = listTurns(
     rows.map(({ name }) => name),

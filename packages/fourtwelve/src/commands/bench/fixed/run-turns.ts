@@ -13,7 +13,10 @@ import { runLive, type LiveHooks, type LiveRun } from '../../../runners/live-run
 import { callAt } from '../../../runners/live-schedule.ts'
 import type { SharedCluster, Turn } from './plan-turns.ts'
 
-/** A rate is not given up before this time, because one short stall can delay most of the first jobs. */
+/**
+ * A rate is tried for at least this long before it counts as too fast, because one short stall can delay most of the
+ * first jobs.
+ */
 const PATIENCE = seconds(3)
 const OVERLOAD_CHECK_EVERY = seconds(1)
 const TOO_FAST = new Error('the machine does not keep up with this rate')
@@ -30,8 +33,8 @@ function createBarrier(count: number, signal: AbortSignal): () => Promise<void> 
 }
 
 /**
- * Maps each row to the CPU times of its turns, which fill up during the run. A turn's CPU time belongs to its row,
- * because the retries of earlier turns reach only the standby.
+ * Returns a map from each row to the active node's CPU time in each of its turns. The map fills up during the run. All
+ * CPU time of a turn counts for that turn's row, because retries from earlier turns reach only the standby.
  */
 function watchTurns(cluster: Cluster, turns: readonly Turn[], active: Process): ReadonlyMap<string, (number | null)[]> {
   const times = new Map<string, (number | null)[]>()
@@ -52,7 +55,8 @@ function watchTurns(cluster: Cluster, turns: readonly Turn[], active: Process): 
 
 function summarizeRow(report: LiveRun, client: string, cpuTimes: readonly (number | null)[]): LiveFigures {
   const { jobs, p50Ms, p99Ms, failed, rejections, forwarded, isP99Disturbed } = summarizeJobs(report, client)
-  // A stall that the whole run can bear may still have delayed most jobs of one row.
+  // The median is checked for each row, because a stall that is too short to invalidate the whole run may still have
+  // delayed most jobs of one row.
   const isMedianDisturbed = report.isDisturbed({ metric: { name: 'job_time', client }, aggregate: { kind: 'med' } })
   const isOverloaded = describeOverload(report) !== null || isMedianDisturbed
   return {
@@ -68,7 +72,10 @@ function summarizeRow(report: LiveRun, client: string, cpuTimes: readonly (numbe
   }
 }
 
-/** Only a 412 may fail the fixed job. Another error would look like the failure of a mitigation. */
+/**
+ * Throws if an invariant was violated, or if a job has failed with another error than a 412. In the table, such an
+ * error would look like the failure of a mitigation.
+ */
 function checkErrors(report: LiveRun, error: FinishedJob['error']): void {
   if (report.evaluation.invariants.some(({ verdict }) => verdict === 'violated'))
     throw new Error(explainVerdict(report.result))
@@ -80,8 +87,8 @@ function checkErrors(report: LiveRun, error: FinishedJob['error']): void {
 }
 
 /**
- * Returns the figures of each row by its name. With `givesUp`, returns null as soon as the machine does not keep up,
- * unless there was a failover, after which a lower rate would be no remedy.
+ * Runs the clusters, and returns the figures of each row by its name. With `givesUp`, returns null as soon as the
+ * machine does not keep up, unless there was a failover, after which a lower rate would not help.
  */
 export async function runTurns(
   clusters: readonly SharedCluster[],
@@ -91,7 +98,8 @@ export async function runTurns(
   const ending = new AbortController()
   const ended = AbortSignal.any([ending.signal, ...(signal ? [signal] : [])])
   const [awaitStart, beforeCheck] = [createBarrier(clusters.length, ended), createBarrier(clusters.length, ended)]
-  // The search for a thread needs the other clusters to be idle, so the searches follow each other.
+  // The clusters look for their active node's thread one after another, because `findThread` needs the others to be
+  // idle.
   let search: Promise<Process> = Promise.resolve({ pid: null })
   const run = async ({ scenario, turns }: SharedCluster): Promise<readonly (readonly [string, LiveFigures])[]> => {
     let active: Process = { pid: null }
