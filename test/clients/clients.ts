@@ -110,7 +110,7 @@ export const JAVA: Client = {
   run: ['java', '-cp', `${BUILT}java/classes:${BUILT}java/dependency/*`, 'Main'],
 }
 
-/** These are the programs of JAVA, with the next major version of the driver. */
+/** Runs the same programs as `JAVA`, with version 7 of the driver. */
 export const JAVA_7: Client = {
   ...JAVA,
   name: 'vault-java-driver 7',

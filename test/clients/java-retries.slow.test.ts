@@ -19,7 +19,7 @@ function isRetriedByPreset(status: number): boolean {
   )
 }
 
-/** Returns the number of attempts for each request, which is like `POST /400/v1/auth/approle/login`. */
+/** Returns how often the driver has sent each request. A key looks like `POST /400/v1/auth/approle/login`. */
 async function countAttempts(driver: Client): Promise<ReadonlyMap<string, number>> {
   await build(driver)
   const attempts = new Map<string, number>()
@@ -34,7 +34,7 @@ async function countAttempts(driver: Client): Promise<ReadonlyMap<string, number
   const { port } = server.address() as AddressInfo
   const addresses = STATUSES.map((status) => `http://127.0.0.1:${port}/${status}`)
   await start(['java', ...driver.run.slice(1, -1), 'Calls', ...addresses], cleanEnvironment())
-  // A followed redirect would be one more request.
+  // The driver must follow no redirect, which would add a request for `/200/v1/moved`.
   expect(attempts.size).toBe(STATUSES.length * KINDS_OF_CALLS)
   return attempts
 }

@@ -1,4 +1,4 @@
-/** The Java snippets hold on versions 6.2 and 7.0 of the driver (docs/reference/clients.md#java-retries). */
+/** The Java snippets work with versions 6.2 and 7.0 of the driver (docs/reference/clients.md#java-retries). */
 
 import { CLIENT_SNIPPETS as SNIPPETS } from '@fourtwelve/client'
 import type { TestCluster } from 'fourtwelve'

@@ -1,5 +1,6 @@
 /**
- * Measures the table `first-read` by running `bench` from this clone, because only the command can run its scenario.
+ * Measures the benchmark table `first-read` by starting `fourtwelve bench` from this clone as a child process. Only
+ * that command can run the table's scenario.
  */
 
 import type { FirstRead, FirstReadOptions, Forwarding } from '@fourtwelve/benchmark'

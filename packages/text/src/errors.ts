@@ -23,7 +23,10 @@ export function systemError(error: unknown): string {
   return SYSTEM_ERRORS[code] ?? (error instanceof Error ? error.message : String(error))
 }
 
-/** Explains why the first word of a user's command has not started. The value of a variable may be a secret. */
+/**
+ * Explains why the program `file` could not be started. If `file` is an assignment such as `A=b`, its value is left
+ * out, because it may be a secret.
+ */
 export function describeFailedStart(file: string, error: unknown): string {
   const variable = /^\w+=/.exec(file)?.[0]
   return variable === undefined

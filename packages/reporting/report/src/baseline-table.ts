@@ -71,7 +71,10 @@ export const hasChanges = (comparison: BaselineComparison | undefined): boolean 
   isCompared(comparison) && ![...comparison.changes, ...(comparison.simulated_changes ?? [])].every(isOk)
 
 interface ChangesOptions {
-  /** The terminal gets a heading only with a label, because the titles already name the baseline. */
+  /**
+   * A heading for the tables. Without a label, the terminal shows no heading, because the titles already name the
+   * baseline.
+   */
   readonly label?: string
   /** The number of lines that the table may take. If all figures need more, only those that are not `ok` are shown. */
   readonly room?: number

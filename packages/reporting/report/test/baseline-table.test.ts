@@ -1,4 +1,4 @@
-/** The table of a comparison with a baseline. */
+/** Tests the table of a comparison with a baseline. */
 
 import { tabulateChanges } from '@fourtwelve/report'
 import { expect, test } from 'vitest'

@@ -83,9 +83,10 @@ export interface LiveCluster {
    */
   requireRoomFor(pairs: Uint8Array | null, reason: Replacement): Promise<void>
   /**
-   * Starts a new log on all nodes of the first cluster, from `backup` or else from the committed state. The keys are
-   * those of that source, so its tokens may be accepted. A cluster without secondaries can take another's backup.
-   * Stopped nodes are started, as in `reset`. Each node executes its faults before it is linked to the others.
+   * Starts a new log on all nodes of the first cluster, from `backup` or else from the committed state. The cluster
+   * takes the keys of that source, so the source's tokens may be accepted. A cluster without secondaries can also take
+   * the backup of another cluster. Stopped nodes are started, as in `reset`. Each node executes its faults before it is
+   * linked to the others.
    */
   renumber(backup: ClusterCopy | null, reason: Replacement, faultsOf?: FaultsOf): Promise<void>
   /**

@@ -1,4 +1,4 @@
-/** The benchmark's arithmetic, and its tables. */
+/** Tests the benchmark's arithmetic and its tables. */
 
 import { listFixedTables } from '@fourtwelve/benchmark'
 import { decideResult } from '@fourtwelve/checker'

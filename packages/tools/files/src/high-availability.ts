@@ -35,7 +35,10 @@ const LOCAL = 'file file_transactional inmem inmem_ha inmem_transactional inmem_
 
 export const HA_VARIABLES: readonly string[] = [...SWITCHES.values()].flatMap(({ variable }) => variable ?? [])
 
-/** The values of the HA_VARIABLES that the files set. A null stands for a value from elsewhere, such as a Secret. */
+/**
+ * Maps each of the HA_VARIABLES that the files set to its value, or to null if the value comes from elsewhere, such as
+ * a Kubernetes Secret.
+ */
 export type Variables = ReadonlyMap<string, JsonValue>
 
 export const isLocalStorage = (type: string): boolean => LOCAL.includes(type)

@@ -57,8 +57,8 @@ export async function runTrialPlan(plan: TrialPlan, limit: number, runOnce: RunO
   if (second === null) return null
   const durationMs = first.durationMs + second.durationMs
   if (second.run?.breakdown != null) return { ...second, untestable: first.untestable, durationMs }
-  // Reaching the limit is no obstacle for a plan that tests only the first request, because it skips the others on
-  // purpose.
+  // Requests beyond the limit on tested requests do not count against a plan that tests only the first request, because
+  // that plan skips the others on purpose.
   const obstacles = plan.sequel.share === 'first' ? ['delay'] : ['delay', 'limit']
   const counted = second.outcomes.filter(
     ({ result, obstacle = '' }) => result === 'fail' || obstacles.includes(obstacle),

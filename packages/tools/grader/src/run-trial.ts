@@ -33,7 +33,7 @@ export interface RunSetup {
   /** The URL of the gateway, which the client gets as VAULT_ADDR. */
   readonly address: string
   readonly nodeAddresses: Readonly<Record<NodeId, string>>
-  /** Returns whether the client has got a token from `grade` or from the setup. */
+  /** Returns whether a token is one that `grade` or the setup has given to the client. */
   readonly isProvided: (token: string) => boolean
   readonly startClient: () => ClientProcess
   readonly until: StartCheck | null

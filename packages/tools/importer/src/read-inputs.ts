@@ -136,7 +136,9 @@ const IF_CLUSTER =
   'If another file or a variable already turns on high availability, add that setting to the files that you import. ' +
   'To simulate a cluster that you plan, leave the configuration out.'
 
-/** `bytes` grows while `texts` is read. */
+/**
+ * Reads `texts` to its end, and then decodes the whole file from `bytes`, which the caller fills while `texts` is read.
+ */
 async function readWhole(name: string, texts: AsyncIterable<string>, bytes: readonly Uint8Array[]): Promise<string> {
   let length = 0
   for await (const text of texts) {

@@ -157,8 +157,8 @@ function listAffected({ words }: TerraformCall, resources: readonly Resource[]):
     !isNarrowed ||
     targets.some((target) => (address === UNREADABLE.address ? MODULE.test(target) : isWithin(address, target)))
   const destroys = words[0] === 'destroy' || hasFlag(words, 'destroy')
-  // Excluding one instance, such as `a.b[0]`, excludes no resource here, because the other instances are still
-  // affected.
+  // `-exclude` with a single instance, such as `a.b[0]`, does not exclude the resource here, because its other
+  // instances are still affected.
   const excluded = listFlagValues(words, 'exclude')
   return resources
     .flatMap(({ address, dependencies }) => {

@@ -66,8 +66,8 @@ function formatRestoreCommand(copy: string, path: string): string {
 }
 
 /**
- * Tells the user which entries of the real home directory were kept, although a command replaced them in the
- * substitute.
+ * Reports the entries of the user's real home directory that were kept, although a command replaced them in its
+ * temporary home directory.
  */
 export function reportKeptEntries(paths: readonly string[], discarded: string, say: Say): void {
   if (paths.length > 0) say(`kept your ${nameFiles(paths)}. What your command wrote instead is in:`, discarded)

@@ -46,8 +46,9 @@ function readRun(directory: string, tokenFiles: readonly string[]): OtherRun {
 }
 
 /**
- * Leaves each path that another run still uses to that run. Such a path is disputed if that run would restore other
- * content than we would, because the user has changed the file between the starts of the two runs.
+ * Hands each path that another run of fourtwelve still uses over to that run, which restores it later. Such a path is
+ * `disputed` if that run would restore other content than this one, because the user has changed the file between the
+ * starts of the two runs.
  */
 export function handOverPaths(
   paths: readonly string[],

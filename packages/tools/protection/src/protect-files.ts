@@ -72,8 +72,8 @@ class Protection {
   /** The environment for the user's commands. */
   readonly env: Environment
   /**
-   * The variables for the commands after the setup, which override the setup's own. They wrap a program that the setup
-   * has installed, and hide the user's token file.
+   * The environment variables for the commands after the setup, which override those that the setup has set. They put a
+   * wrapper around a program that the setup has installed, and hide the user's token file.
    */
   finalVariables: Environment = {}
   /** The file in which the cluster must record the tokens of the user's commands. */

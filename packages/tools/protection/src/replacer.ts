@@ -38,8 +38,8 @@ export class Replacer {
   }
 
   /**
-   * Gives each path its content in `target`. The paths in `worthless` get no copy. Returns the reason for each path
-   * that could not be replaced.
+   * Replaces each path with its content in `target`, after making a copy unless the path is in `worthless`. Returns the
+   * reason for each path that could not be replaced.
    */
   replace(
     paths: readonly string[],

@@ -23,8 +23,9 @@ export class SubstituteHome {
   }
 
   /**
-   * Returns `HOME` if a command with these variables would otherwise fall back on the user's own token. `original` has
-   * the token file from before the run, because a token that the setup has stored is meant for the command.
+   * Creates the substitute home directory and returns it as `HOME`, if a command with these variables would otherwise
+   * fall back on the user's own token. `original` has the token file from before the run, so that a token which the
+   * setup has stored for the command is not hidden.
    */
   activate(variables: Environment, original: FileSnapshot): Environment {
     const [home, file] = [this.#home, join(this.#home, TOKEN_FILE)]
@@ -36,15 +37,16 @@ export class SubstituteHome {
     return { HOME: this.#substitute }
   }
 
-  /** Removes the token that a command has stored in the substitute. */
+  /** Removes the token that a command has stored in the substitute home directory. */
   removeToken(): void {
     rmSync(join(this.#substitute, TOKEN_FILE), { force: true })
   }
 
   /**
-   * Copies to the real home directory what a command has created in the substitute. An entry of the user's is never
-   * overwritten: the command may have moved only the link aside, or another process may have written the entry since.
-   * The command's version is then moved below `discarded`. Returns the paths of those entries of the user's.
+   * Copies what a command has created in the substitute home directory to the real one. An entry that exists in the
+   * real one is never overwritten, because the command may have moved only the link aside, or another process may have
+   * written the entry since. The command's version is then moved below `discarded`. Returns the paths of the real
+   * entries that were kept in this way.
    */
   keepNewEntries(discarded: string): readonly string[] {
     const kept: string[] = []

@@ -58,7 +58,10 @@ export const readFiles = (
     return words.some((word) => text.includes(word)) ? [{ ...parseTerraform(name, text), path }] : []
   })
 
-/** Lists the top-level blocks of a type, in the files that contain `word`. A block's labels are its outer fields. */
+/**
+ * Lists the top-level blocks of a type, in the files that contain `word`. As in Terraform's JSON syntax, each label of
+ * a block is the key of an object around the block's body.
+ */
 export const listBlocks = (
   directory: string,
   type: string,

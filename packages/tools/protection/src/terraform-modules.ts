@@ -15,7 +15,7 @@ export interface Module {
 }
 
 /**
- * The most modules that are read, which also ends the search in a module that calls itself. Further modules count as
+ * At most this many modules are read, so that the search ends even if a module calls itself. Further modules count as
  * not downloaded.
  */
 const MODULES_MAX = 2_000

@@ -21,7 +21,7 @@ import {
 /** Why a call must not change state, or else the function to run after the call, if there is one. */
 export type Preparation = { readonly failure: string } | { readonly onEnd: (() => void) | null }
 
-/** For each kind of program, the function that copies the files that a call can write. */
+/** Has a function for each kind of wrapped program, which copies the files that a call of that program can write. */
 interface Preparers {
   readonly terraform: (call: TerraformCall) => Preparation
   readonly agent: (call: ProgramCall) => Preparation

@@ -1,4 +1,4 @@
-/** The files of Vault Agent, and the token file. The stand-in for Vault contacts nothing. */
+/** Tests the protection of Vault Agent's files and of the token file. The stand-in for Vault contacts no server. */
 
 import { describe, expect, test } from 'vitest'
 import { lacksOnWindows } from '../../../../test/kit/skip.ts'

@@ -28,7 +28,7 @@ export interface ComparisonData {
   readonly workload: string
   /** In a sweep, this sentence names the parts of the lag that the charts do not show. */
   readonly keptLags?: string
-  /** For a sweep over a path, the sentences about the values that work, and a table of their cost. */
+  /** For a sweep over a path of `--set`, `texts` say which values work, and `costs` has the figures at those values. */
   readonly answers?: { readonly texts: readonly string[]; readonly costs: FigureTable }
   /** The recommendation, or null in a sweep. */
   readonly advice: PageAdvice | null

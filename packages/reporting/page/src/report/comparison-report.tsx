@@ -87,7 +87,7 @@ const Unknown = ({ result }: { readonly result: Result }): JSX.Element => (
 )
 
 /**
- * Shows the answers of a sweep. If there is only one, its first sentence, which names the working values, is the
+ * Shows which values of a sweep work. If the sweep has only one curve, the sentence that names those values is the
  * heading.
  */
 function Answers({ texts, costs }: NonNullable<ComparisonData['answers']>): JSX.Element {

@@ -17,9 +17,12 @@ export interface RunData {
   readonly seed: number
   /** `origin` names the release and the seed, and for a live run the date and the machine. */
   readonly origin?: string
-  /** A text that says whether the times are simulated, and for how long. */
+  /** Says whether the times are simulated, and how long the run lasted. */
   readonly setup?: string
-  /** Whether a repeat or a baseline has caused the verdict, so that the heading must give the `reason`. */
+  /**
+   * Whether the verdict comes from a repeat or a baseline instead of the run on the page. The heading then gives
+   * `reason`.
+   */
   readonly isDecidedElsewhere?: boolean
   /** The tables compare the run with a baseline. */
   readonly tables?: readonly FigureTable[]

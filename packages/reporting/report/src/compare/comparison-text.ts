@@ -88,7 +88,7 @@ export function formatCells(
   figures: readonly Figure[],
 ): readonly string[] {
   const figured = comparisonRow(result, report)
-  // A row with failed or stale jobs cannot be taken for a pass.
+  // Only a row without failed or stale jobs gets this remark, because only such a row could be mistaken for a pass.
   const miss = figured.wrong_share === 0 && showsMiss(result, report.scenario) ? ' (misses a threshold)' : ''
   const row = { ...figured, mitigation: nameRow(report, result) + miss }
   return figures.map(({ text }) => text(row))

@@ -6,7 +6,8 @@ import { findDecisiveCause, type RunReport } from '@fourtwelve/verdict'
 import { sweepCommand, type ReproOptions } from '../repro-command.ts'
 
 /**
- * Returns a hint with the `sweep` command, or none unless the run has failed because a client's retries ended too soon.
+ * Returns a hint with a `sweep` command if the run has failed because a client ran out of retries. Otherwise returns an
+ * empty list.
  */
 export function suggestRetries(report: RunReport, flags: Omit<ReproOptions, 'seed'>): readonly string[] {
   const cause = findDecisiveCause(report)

@@ -1,4 +1,7 @@
-/** Finds the values of a path at which `run` passes the file. An answer names only values that were run. */
+/**
+ * Turns a sweep over a path of `--set` into answers, which say at which values `run` passes the file. An answer names
+ * only values that were run.
+ */
 
 import { groupBy } from '@fourtwelve/protocol'
 import { count, joinWords } from '@fourtwelve/text'
@@ -28,7 +31,7 @@ export const listJudgedPoints = ({ points }: SweepCurve): readonly JudgedPoint[]
 
 export const works = ({ run }: JudgedPoint): boolean => run.verdict === 'pass'
 
-/** Divides the points wherever `classify` changes. */
+/** Divides the points into spans of neighbors for which `classify` returns the same value. */
 function listSpans(points: readonly JudgedPoint[], classify: (point: JudgedPoint) => unknown): readonly Span[] {
   const spans: Span[] = []
   for (const [at, point] of points.entries()) {

@@ -5,7 +5,7 @@ import { joinWords } from '@fourtwelve/text'
 import { findDecisiveCause, listDecisiveJobs, type RunReport } from '@fourtwelve/verdict'
 import { explainVerdict } from '../result-text.ts'
 
-/** This obstacle stands for all jobs that fail or miss a write, and for failed steps. */
+/** The obstacle (a reason for not passing) for all jobs that fail or miss a write, and for failed steps. */
 export const HARM = 'harm'
 
 interface Obstacles {
@@ -41,7 +41,10 @@ const countsHarm = ({ metric: { name } }: Threshold): boolean =>
 const hasEndlessTime = ({ evaluation }: RunReport): boolean =>
   evaluation.thresholds.some(({ holds, value }) => !holds && value === Infinity)
 
-/** Lists the thresholds that have decided the verdict. The list is empty if a harmed job of a repeat has decided it. */
+/**
+ * Lists the missed thresholds that have decided the verdict. The list is empty if a repeat has decided it instead, with
+ * a job that failed or read a stale value.
+ */
 function listMissed(report: RunReport): readonly Threshold[] {
   const { scenario, evaluation, range, unlucky, longer, unmet = [] } = report
   const select = (texts: readonly string[]): readonly Threshold[] =>

@@ -40,7 +40,8 @@ export function summarizeRun(report: RunReport): RunSummary {
 }
 
 /**
- * Describes the highest lag that was tried. The text is empty for a constant lag or a range, which shows that itself.
+ * Returns words such as `, tried up to 3s`. They are empty for a constant lag or a range, whose highest value is
+ * obvious.
  */
 const describeHighestLag = ({ lag: { default: lag } }: Scenario): string =>
   lag.kind === 'raft' || ['constant', 'uniform'].includes(lag.distribution.dist)

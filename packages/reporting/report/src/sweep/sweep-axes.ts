@@ -1,4 +1,4 @@
-/** Reads the place of a sweep's point on its axes. */
+/** Reads and describes the values that a point of a sweep has on the sweep's axes. */
 
 import { FLAG_SCALES, formatValue, isFlagName, type FlagName, type Scale } from '@fourtwelve/comparison'
 import { count } from '@fourtwelve/text'
@@ -16,14 +16,17 @@ export const AXIS_KEYS: Readonly<Record<FlagName, 'lag_ms' | 'standbys' | 'jobs_
   rate: 'jobs_per_second',
 }
 
-/** Lists the scales of a sweep. A sweep without `axes` has the standbys, the total rate and the lag. */
+/**
+ * Lists the name and the kind of each axis of a sweep. If the sweep has no field `axes`, its axes are the number of
+ * standbys, the total rate of jobs and the lag.
+ */
 const listScales = ({ axes }: SweptAxes): readonly Scale[] =>
   axes ?? [FLAG_SCALES.standbys, FLAG_SCALES.rate, FLAG_SCALES.lag]
 
 export const listOtherScales = (sweep: SweptAxes): readonly Scale[] =>
   listScales(sweep).filter(({ name }) => name !== sweep.axis)
 
-/** Returns the scale along which the curves run. */
+/** Returns the name and the kind of the x axis, along which the sweep's curves run. */
 export function getScale(sweep: SweptAxes): Scale {
   const scale = listScales(sweep).find(({ name }) => name === sweep.axis)
   if (scale === undefined) throw new Error(`the sweep has no axis ${sweep.axis}`)
@@ -37,13 +40,13 @@ export function readPosition({ name, texts = [] }: Scale, place: Place): number 
 
 export const formatPosition = (scale: Scale, place: Place): string => formatValue(scale, readPosition(scale, place))
 
-/** Sorts points by their other axes, and then along their curve if the sweep has `axes`. */
+/** Compares two points for sorting, axis by axis. If the sweep has the field `axes`, its x axis is compared last. */
 export function comparePlaces(sweep: SweptAxes, a: Place, b: Place): number {
   const scales = sweep.axes === undefined ? listScales(sweep) : [...listOtherScales(sweep), getScale(sweep)]
   return scales.map((scale) => readPosition(scale, a) - readPosition(scale, b)).find((order) => order !== 0) ?? 0
 }
 
-/** Describes a point's values on all axes but that of the curves, as in `2 standbys, 8 jobs a second`. */
+/** Describes a point's values on all axes except the x axis, as in `2 standbys, 8 jobs a second`. */
 export function describeOtherValues(sweep: SweptAxes, place: Place): string {
   const { axis, axes } = sweep
   if (axes !== undefined)

@@ -105,7 +105,9 @@ export function cellOf(row: SweepRow, isFull: boolean = hasFullNode(row)): strin
   return hasOlderModel(row) ? UNDECIDED : RIGHT
 }
 
-/** Tabulates a figure at the axis values that all curves share. A narrow terminal gets fewer of these values. */
+/**
+ * Tabulates a figure at the values of the x axis that all curves share. A narrow terminal gets fewer of these values.
+ */
 function table(
   figure: Figure,
   curves: readonly NamedCurve[],

@@ -1,4 +1,4 @@
-/** The types of a sweep's result, which is also its saved format. */
+/** Defines the types of a sweep's result, which is also its saved format. */
 
 import type { BreakPointKind, Scale } from '@fourtwelve/comparison'
 import type { Unmet } from '@fourtwelve/scenario'
@@ -45,17 +45,20 @@ export interface SweepJson {
   /** Why each mitigation that has no curve was left out. */
   readonly left_out?: Readonly<Record<string, string>>
   readonly assumptions?: readonly string[]
-  /** The axis of the curves. */
+  /** The name of the x axis, along which the curves run. */
   readonly axis: string
   /** `axes` is present if a path other than `lag`, `standbys` and `rate` is swept. Then `run` judges each point. */
   readonly axes?: readonly (Scale & { readonly is_range: boolean })[]
   readonly points: readonly SweepPoint[]
   readonly break_points: readonly SweepBreakPoint[]
-  /** A sweep with `axes` has answers instead of break points: one for each curve, once it is finished and valid. */
+  /**
+   * A sweep with `axes` has answers instead of break points. Each answer says which values of one curve work, and
+   * exists only if the sweep is finished and valid.
+   */
   readonly answers?: readonly SweepAnswer[]
   /** `unmet_conditions` has the conditions, such as a fault, that some row did not test. */
   readonly unmet_conditions?: readonly Unmet[]
-  /** `why_invalid` has the reasons of all rows, and is empty if the figures hold. */
+  /** The reasons why the figures of any row are not valid. The list is empty if all are valid. */
   readonly why_invalid?: readonly string[]
 }
 
@@ -76,20 +79,31 @@ export interface SweepPoint {
   readonly jobs_per_second: number | null
   /** `values` has the point's value on each of the sweep's `axes`. */
   readonly values?: Readonly<Record<string, SweptValue>>
-  /** This text names the delays besides the default lag, such as `600ms on n0->n1`. It is absent if there are none. */
+  /**
+   * These texts name the delays besides the default lag, such as `600ms on n0->n1`. The field is absent if there are
+   * none.
+   */
   readonly kept_lags?: readonly string[]
-  /** This field is true if the command's lag has replaced that of a link which format 12 and older kept. */
+  /**
+   * Is true if the command's lag has replaced a lag that the file states for a link. Results of format 12 and older
+   * kept such lags.
+   */
   readonly replaces_links?: true
   readonly rows: readonly SweepRow[]
 }
 
 export type SweepRow = FigureRow &
   Partial<SituationFigures> & {
-    /** The SWEEP_MODEL of the release that has simulated the row. It is absent if that was 1.4.0 or older. */
+    /**
+     * The version of the simulation (SWEEP_MODEL) that has produced the row. It is absent for release 1.4.0 or older.
+     */
     readonly model?: number
-    /** No run of this row has met these conditions of the file. The field is absent if there are none. */
+    /**
+     * The file's conditions, such as a fault, that no run of this row has tested. The field is absent if there are
+     * none.
+     */
     readonly unmet_conditions?: readonly Unmet[]
-    /** These sentences say why the row's figures do not hold. The field is absent if they do. */
+    /** These sentences say why the row's figures are not valid. The field is absent if they are valid. */
     readonly why_invalid?: readonly string[]
     /** The verdict of `run`. Only a sweep with `axes` has it, and the row's figures then come from that run. */
     readonly run?: RunSummary
@@ -115,7 +129,8 @@ export interface SweepAnswer {
   /** The values of the other axes, at which this answer holds. */
   readonly values: Readonly<Record<string, SweptValue>>
   /**
-   * The spans of values that work. Both ends of a span were tried, and so work, as do all tried values between them.
+   * The spans of values at which `run` passes. Both ends of a span were tried, and every tried value between them
+   * passes too.
    */
   readonly works: readonly { readonly from: SweptValue; readonly to: SweptValue }[]
   readonly tried: number

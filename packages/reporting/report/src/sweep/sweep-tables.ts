@@ -1,4 +1,4 @@
-/** The tables of a sweep that the terminal, Markdown and the page share. */
+/** Builds the tables of a sweep that the terminal, Markdown and the page share. */
 
 import { formatDuration, micros, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { formatShare } from '@fourtwelve/text'
@@ -12,7 +12,7 @@ import type { SweepJson, SweepRow } from './sweep-result.ts'
 
 export const formatP95 = ({ job_time_ms: { p95 } }: SweepRow): string => (p95 === null ? '-' : formatJobTime(p95))
 
-/** A cost has this many digits, so that a time just below a threshold is not rounded up to it. */
+/** A cost is shown with this many digits, so that a time just below a threshold is not rounded up to it. */
 const COST_DIGITS = 4
 
 export const COST_TITLES: readonly string[] = ['p95 of a job', '412s of a job', 'forwarded']
@@ -27,7 +27,9 @@ export const listCosts = ({ row, run }: Pick<JudgedPoint, 'row' | 'run'>): reado
 
 export const nameVerdict = ({ verdict }: JudgedPoint['run']): string => STATUSES[verdict].toUpperCase()
 
-/** Lists the values that an answer names as working. If the whole range works, that is its first value. */
+/**
+ * Lists the points whose values an answer names as working. If the whole range works, only its first point is listed.
+ */
 function listAnswerPoints(sweep: SweepJson, points: readonly JudgedPoint[]): readonly JudgedPoint[] {
   if (!isRange(sweep)) return points.filter(works)
   return listWorkingSpans(points).flatMap(({ first, last, below, above }) =>

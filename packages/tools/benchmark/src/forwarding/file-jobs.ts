@@ -1,4 +1,4 @@
-/** Shows what `bench` has measured for a file or a program, in the table and the chart of the fixed job. */
+/** Shows what `bench` has measured for a file or a program, in the same table and chart as for the built-in job. */
 
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
 import { escapeXml, formatJobRate, formatLatency, STATUSES, type FigureTable } from '@fourtwelve/report'
@@ -56,7 +56,7 @@ export interface FileRow extends JobsRow {
 
 export interface FileJobs {
   readonly name: string
-  /** Each job is a run of the user's command, which is the `name`. */
+  /** Is true if each job is a run of the user's command. `name` is then that command. */
   readonly isProgram?: true
   /** A node that is behind returns this status, which depends on the dialect. */
   readonly behindStatus: number
@@ -82,7 +82,9 @@ const formatSpan = (values: readonly number[], format: (value: number) => string
 
 interface Group {
   readonly rows: readonly [FileRow, ...FileRow[]]
-  /** If the values of `--over` name the rows, `subject` names their mitigation and the paths. Otherwise it is null. */
+  /**
+   * A title such as `go by rate`, if the group's rows are named after their values of `--over`. Otherwise it is null.
+   */
   readonly subject: string | null
 }
 
@@ -90,7 +92,10 @@ type GroupKey = 'name' | 'standbys' | 'lag' | 'client'
 
 const pickKeys = (row: FileRow, keys: readonly GroupKey[]): string => JSON.stringify(keys.map((key) => row[key]))
 
-/** The values of `--over` are left out if the lag and the number of standbys already tell the rows apart. */
+/**
+ * Groups the rows that have the same values for `keys`. Rows are named after their values of `--over` only if nothing
+ * else distinguishes them.
+ */
 function groupRows(rows: readonly FileRow[], keys: readonly GroupKey[]): readonly Group[] {
   const listsValues =
     new Set(rows.map((row) => pickKeys(row, ['name', 'standbys', 'lag', 'client']))).size < rows.length

@@ -53,7 +53,9 @@ export const FILE_PANELS: readonly Panel[] = [
   },
 ]
 
-/** A program rarely has enough runs for a p99. */
+/**
+ * The chart for a program shows the requests on the active node instead of a p99, for which it rarely has enough runs.
+ */
 export const PROGRAM_PANELS: readonly Panel[] = [
   ...FILE_PANELS.slice(0, 1),
   {
@@ -75,7 +77,7 @@ export const drawFirstRead = ({ rate, jobs, standbys, rows }: FirstRead): ChartP
     rows: rows.map((row) => ({ ...row, name: nameMitigation(row), lag: formatLag(row.lagMs) })),
   })
 
-/** The texts of a chart are XML, except the names of its rows. */
+/** Describes a chart of jobs. Its texts must already be escaped as XML, except for the names of its rows. */
 interface JobsChart {
   readonly title: string
   readonly setup: string

@@ -22,7 +22,8 @@ export async function findThread(node: Server): Promise<Server> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const countWrites = watchThreads({ pid: node.pid }, 'io', /syscw: (\d+)/)
     await runRound(node, { path: 'sys/leader', body: null }, forRequests(REQUESTS), 1)
-    // If the node runs in this process, the main thread makes as many write calls to send the requests.
+    // The main thread is left out. If the node runs in this process, the main thread makes just as many write calls,
+    // because it sends the requests.
     const [found, another] = Array.from(countWrites()).filter(
       ([id, writes]) => writes >= REQUESTS && id !== String(process.pid),
     )

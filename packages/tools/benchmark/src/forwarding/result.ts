@@ -3,7 +3,9 @@
  * that it would be a failed job. A CPU time is null if the system cannot measure the CPU time of a thread.
  */
 
-/** In the simulation `distant`, a message between the client and a node takes this long, as one between nodes does. */
+/**
+ * The network delay between the client and a node in the simulation `distant`. It equals the delay between two nodes.
+ */
 export const DISTANT_CLIENT_MS = 0.2
 
 export interface JobFigures {
@@ -37,7 +39,10 @@ export interface JobsRow extends LiveFigures {
   readonly name: string
   /** `stale` is the share of the jobs that read a stale value. The fixed job has none, because it writes no secret. */
   readonly stale?: number
-  /** A job has sent this many requests to the active node on average. Only a program has this figure. */
+  /**
+   * The average number of requests that a job has sent to the active node. Only `bench -- COMMAND` measures this
+   * figure.
+   */
   readonly activeRequests?: number
 }
 

@@ -3,7 +3,10 @@
 import type { Cell } from '@fourtwelve/text/table'
 import type { FirstReadRow } from './result.ts'
 
-/** Maps each default row of the first read to its name in `forwarding.json`. Other rows keep their names there. */
+/**
+ * Maps each default mitigation of the table `first-read` to its name in `forwarding.json`. Other mitigations are saved
+ * under their own names.
+ */
 export const FIRST_READ_ROWS: ReadonlyMap<string, string> = new Map([
   ['none', 'no mitigation'],
   ['go', "the Go client's retries"],

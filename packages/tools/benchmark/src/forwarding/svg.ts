@@ -10,7 +10,9 @@ export const MARGIN = 16
 const STEP = 12
 const GROUP_GAP = 10
 const LINE_HEIGHT = 14
-/** This many characters fit to the left of the bars. A longer name continues in the place of a caption. */
+/**
+ * This many characters of a row's name fit to the left of the bars. A longer name continues where a caption would be.
+ */
 const NAME_WIDTH = 30
 
 export interface ChartPart {

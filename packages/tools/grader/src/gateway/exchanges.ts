@@ -244,7 +244,7 @@ export class ExchangeLog {
   readonly #locator: Locator
   readonly #isProvided: (token: string) => boolean
 
-  /** `isProvided` returns whether the client has got a token from `grade` or from the setup. */
+  /** `isProvided` returns whether a token is one that `grade` or the setup has given to the client. */
   constructor(dialect: Dialect, locator: Locator, isProvided: (token: string) => boolean = () => false) {
     this.#isProvided = isProvided
     this.#dialect = dialect

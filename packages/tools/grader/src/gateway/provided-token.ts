@@ -1,6 +1,6 @@
 /**
- * Lets a standby treat a token that `grade` has provided as new, as if a login step had just created it. Every node
- * really has that token, so the gateway decides in the standby's place.
+ * Makes a standby treat the token that `grade` gives to the client as new, as if a login had just created it. In fact,
+ * every node already has that token, so the gateway responds or forwards in the standby's place.
  */
 
 import { jsonResponse, readVaultHeaders, type HttpRequest, type HttpResponse } from '@fourtwelve/http'

@@ -2,7 +2,7 @@
 
 import { listAttempts, type Exchange } from '../gateway/exchanges.ts'
 
-/** The attempts of the request that was repeated most often after one of these failures. */
+/** Returns the attempts of the request that was repeated most often after one of these failures. */
 export function findLongestRetries(all: readonly Exchange[], failures: readonly Exchange[]): readonly Exchange[] {
   const descended = new Set(failures)
   let longest = failures[0]

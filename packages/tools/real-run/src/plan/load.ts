@@ -12,7 +12,7 @@ export const RATE_MAX = 1_000
 export const REQUESTS_MAX = 20_000
 /** The most requests that may wait for the rate limit or for a response at one time. */
 export const OPEN_REQUESTS_MAX = 500
-/** Advice aims at this share of a limit, because the next run will differ a little. */
+/** The flags that an error suggests use only this share of a limit, because the next run will differ a little. */
 const ADVISED_SHARE = 0.8
 
 export interface Capacity {
@@ -27,7 +27,7 @@ const countAddresses = ({ flow, routing }: ClientLoad, { addresses }: Capacity):
 const listLoops = ({ clients }: Scenario): readonly ClientLoad[] =>
   clients.filter(({ arrival }) => arrival.kind === 'closed')
 
-/** Returns the requests that one job in each session of each closed loop sends to an address. */
+/** Returns how many requests one address gets if every session of every closed loop runs one job. */
 const countRound = (scenario: Scenario, capacity: Capacity): number =>
   sumBy(listLoops(scenario), (loop) => ((loop.sessions ?? 1) * loop.flow.length) / countAddresses(loop, capacity))
 
@@ -35,7 +35,7 @@ const countRound = (scenario: Scenario, capacity: Capacity): number =>
 const findFixedRate = ({ clients }: Scenario, capacity: Capacity): number =>
   sumBy(clients, (client) => (client.flow.length * findJobRate(client, clients)) / countAddresses(client, capacity))
 
-/** Returns the delay in each direction with which the closed loops of a simulation stay within the rate. */
+/** Returns the one-way network delay that keeps the closed loops of a simulation within the rate limit. */
 export function findLoopDelay(scenario: Scenario, capacity: Capacity): string {
   const sessions = sumBy(listLoops(scenario), (loop) => (loop.sessions ?? 1) / countAddresses(loop, capacity))
   return formatDuration(milliseconds(Math.ceil((1000 * sessions) / (2 * capacity.rate))))
@@ -45,7 +45,7 @@ export function findLoopDelay(scenario: Scenario, capacity: Capacity): string {
 export function adviseThinking(scenario: Scenario, capacity: Capacity): string | null {
   const room = ADVISED_SHARE * capacity.rate - findFixedRate(scenario, capacity)
   const round = countRound(scenario, capacity)
-  // All sessions of a loop start at once.
+  // No `think` time helps if one job in each session already exceeds the rate, because all sessions start at once.
   if (room <= 0 || round > room) return null
   const think = milliseconds(Math.ceil(1000 / Math.floor(room / round)))
   const hasty = listLoops(scenario).filter(({ arrival }) => arrival.kind === 'closed' && arrival.think < think)
@@ -65,7 +65,7 @@ export function estimateRequests(
   const loops = listLoops(scenario)
   const ofLoops = sumBy(loops, ({ name }) => countSimulated(name))
   const addresses = Math.max(1, ...loops.map((loop) => countAddresses(loop, capacity)))
-  // Each session completes the job that it has begun.
+  // The loops can send what the rate limit allows, plus one job for each session, because a begun job is completed.
   const allowed =
     (capacity.rate * addresses * (scenario.duration ?? 0)) / MICROS_PER_SECOND +
     sumBy(loops, ({ sessions, flow }) => (sessions ?? 1) * flow.length)

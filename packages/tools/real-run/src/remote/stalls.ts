@@ -5,26 +5,31 @@ import { monitorEventLoopDelay } from 'node:perf_hooks'
 
 const PERIOD_MS = 10
 const NANOS_PER_MS = 1e6
-/** This percentile of the timers' delays counts as the usual delay of the machine. */
+/** The usual delay of this machine is this percentile of the times by which a repeating timer fires late. */
 const USUAL_PERCENT = 90
-/** A timer's delay counts as a stall if it exceeds both the usual delay and this time. */
+/** A timer that fires late counts as a stall if it is later than both the usual delay and this many milliseconds. */
 const STALL_MS = 10
 
 export interface Stalls {
-  /** This machine may have added this time to any request. */
+  /** The time by which this machine usually runs a timer late. The machine may have delayed any request by as much. */
   readonly usualMs: number
-  /** This share of the time was spent in longer stalls. */
+  /** The share of the run's time in which this process was stalled, so that a timer was far later than `usualMs`. */
   readonly share: number
 }
 
-/** `gaps` has the times between two timers in milliseconds, for each percentile from 1 to 100. */
+/**
+ * Computes the usual delay and the share of stalls. `gaps` has the percentiles 1 to 100 of the time between two ticks
+ * of a repeating timer, in milliseconds.
+ */
 export function summarizeStalls(gaps: readonly number[]): Stalls {
   const usualMs = Math.max(0, (gaps[USUAL_PERCENT - 1] ?? 0) - PERIOD_MS)
   const stalls = gaps.filter((gap) => gap - PERIOD_MS > Math.max(usualMs, STALL_MS))
   return { usualMs, share: stalls.length === 0 ? 0 : sum(stalls) / sum(gaps) }
 }
 
-/** Returns a function that ends the measurement. */
+/**
+ * Starts measuring the delays of the event loop. Returns a function that ends the measurement and returns its result.
+ */
 export function watchStalls(): () => Stalls {
   const gaps = monitorEventLoopDelay({ resolution: PERIOD_MS })
   gaps.enable()

@@ -46,7 +46,7 @@ export function describeSlowPace(
   return `--rate delayed ${delayed} of ${count(requests, 'request')}, which hides lag: raise it, or send less${flags === null ? '' : `, as with ${flags}`}`
 }
 
-/** `slow` is the text of `describeSlowPace`. */
+/** Lists the findings of a run on a real cluster. `slow` says why the jobs did not keep the file's pace, or is null. */
 export function listRealFindings(report: MeasuredRun, plan: Plan, slow: string | null): readonly Finding[] {
   const { requests, lost } = report.run.measurements.counts()
   if (requests > 0 && requests === lost) return listFindings('no-response', 'inconclusive', 'no request got a response')

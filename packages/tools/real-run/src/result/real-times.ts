@@ -56,7 +56,8 @@ export function takeRealSamples(report: MeasuredRun, { delayed, stalls }: Remote
         jobs: succeeded.length,
         job_time_ms: listPercentiles((percent) => findPercentile(succeeded, percent)),
       },
-      // The time of a job includes its wait for `--rate`.
+      // A percentile is not valid if `--rate` has delayed enough requests to affect it, because job times include that
+      // wait.
       invalid_percentiles: [95, 99].filter((percent) => delayed > (measurements.counts().jobs * (100 - percent)) / 100),
       noise_ms: Math.round(REAL_NOISE_MS + stalls.usualMs * requestsPerJob),
       noise_share: 1 - (1 - stalls.share) ** requestsPerJob,
@@ -68,7 +69,7 @@ export function takeRealSamples(report: MeasuredRun, { delayed, stalls }: Remote
 
 export type SeenSample = Omit<Sample, `${'forwarded' | 'active'}_${string}`>
 
-/** Removes what no response shows, which is the node that has handled a request. */
+/** Removes the figures that depend on which node has handled a request, because a real response does not show that. */
 export function keepSeenFigures(sample: Sample): SeenSample {
   const { forwarded_jobs: _a, forwarded_requests: _b, active_requests: _c, active_squares: _d, ...seen } = sample
   return seen

@@ -40,7 +40,7 @@ function tabulateConditions(real: RealRun): FigureTable {
   return { heading: 'What the file expects', titles: ['condition', 'value', 'result'], rows, names: 1, notes: [] }
 }
 
-/** `command` repeats the run. */
+/** Formats the result of a real run as Markdown. `command` is the command that repeats the run. */
 export function writeResultMarkdown(result: AgainstResult, heading: string, command: string): string {
   const { real, server, mitigation } = result
   const tables = real === null ? [] : [tabulateClients(real), tabulateSteps(real), tabulateConditions(real)]

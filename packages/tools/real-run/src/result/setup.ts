@@ -1,4 +1,4 @@
-/** Names what two real runs of one scenario can differ in. */
+/** Describes the setup of a real run, such as its server, so that a comparison can name what has changed. */
 
 export type RealSetup = Readonly<Record<string, string>>
 

@@ -37,7 +37,7 @@ export function openTokenLog(file: string): (exchange: TokenExchange) => void {
   }
 }
 
-/** Returns a function that says whether a token was in the log when it was read. */
+/** Reads the log of tokens once, and returns a function that checks whether a token is in it. */
 export function readTokenLog(file: string): (token: string) => boolean {
   const digests = tryOr('', () => readFileSync(file, 'latin1'))
   return (token) => digests !== '' && digests.includes(digestToken(token))

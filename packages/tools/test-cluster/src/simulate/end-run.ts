@@ -6,15 +6,20 @@ import { readRealTime, waitInRealTime } from './process/event-loop.ts'
 import { abandonProgram } from './process/scope.ts'
 
 /**
- * An unfinished program may retry forever, so it is unwound for at most this many steps and this much CPU time. A step
- * breaks all its connections, or fires all its timers. The limit is not in real time, which depends on the machine's
- * load.
+ * A program that has not finished is forced to end ("unwound") in steps, each of which breaks all its connections or
+ * fires all its timers. The program may retry forever, so the number of steps and their CPU time are limited. Real time
+ * is not limited, because it depends on the machine's load.
  */
 const UNWIND_STEPS_MAX = 5_000
 const UNWIND_CPU_MS_MAX = 600
-/** This many steps are taken regardless of CPU time. They suffice for a program that retries until a deadline. */
+/**
+ * Unwinding may take this many steps regardless of CPU time. They suffice for a program that retries until a deadline.
+ */
 const UNWIND_STEPS_MIN = 200
-/** After this many steps, each step doubles the time that the program's clocks skip, so that any deadline passes. */
+/**
+ * After this many steps of unwinding, each step doubles the time that the program's clocks skip, so that any deadline
+ * passes.
+ */
 const PATIENT_STEPS = 100
 const SKIPPED_MS_MAX = 86_400_000
 /**

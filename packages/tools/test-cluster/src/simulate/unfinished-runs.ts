@@ -1,4 +1,7 @@
-/** Remembers the programs that could not be unwound, because one may hold a lock that makes a later run fail. */
+/**
+ * Remembers the programs that `simulate` could not force to end, because one may hold a lock that makes a later run
+ * fail.
+ */
 
 interface UnfinishedRun {
   /** The place at which `simulate` was called. */

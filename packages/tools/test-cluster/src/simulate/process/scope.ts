@@ -60,7 +60,8 @@ export const runOutside = <T>(run: () => T): T => context.run(null, run)
  */
 export async function runInScope<T>(body: (undo: Undo) => Promise<T>): Promise<T> {
   const undo: Undo = []
-  // The pending ticks of other code must run first, because `watchTurns` would take each for the start of a turn.
+  // The `nextTick` callbacks that other code has queued must run first, because `watchTurns` would mistake each for the
+  // start of a new turn of the event loop.
   if (abandoned !== null) await new Promise<void>((done) => realProcess.nextTick(done))
   running = {}
   if (abandoned !== null) watchTurns(undo)
