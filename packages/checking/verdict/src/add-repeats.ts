@@ -173,16 +173,14 @@ function repeatConditions(
 }
 
 function findConditionHarm(scenario: Scenario, condition: UnmetCondition, result: RepeatResult): RepeatHarm | null {
-  // Steps can be written for the times of one election, so they are not judged at another.
-  if (condition.kind === 'election') return findRepeatHarm(scenario, { ...result, run: null })
-  if (condition.kind !== 'outage')
+  if (condition.kind !== 'outage' && condition.kind !== 'election')
     return findRepeatHarm(
       scenario,
       result,
       isForced(condition, scenario),
       ['spike', 'repeated-fault'].includes(condition.kind),
     )
-  // Moving an outage does not make it more frequent, so the limits on shares of jobs are judged too. The steps are not
-  // judged, because they may expect the outage at its original time.
+  // A moved outage or a longer election still occurs only once, so the limits on shares and counts of jobs are judged
+  // too. The steps are not judged, because they may be written for the times of the first run.
   return findRepeatHarm(scenario, { ...result, run: null }) ?? findMissedLimitHarm(scenario, result.measurements, 1)
 }

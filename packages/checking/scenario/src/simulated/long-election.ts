@@ -51,7 +51,8 @@ export function planLongElection(
   const repeat: Repeat = { trial: { default: null, links: new Map(), seed }, settings: [], until: end + RECOVERY }
   const name = `an election of ${formatDuration(micros(Math.round(length / MICROS_PER_MS) * MICROS_PER_MS))}`
   const plan = (nth: number): Repeat | null => (nth === 0 ? repeat : null)
-  return { kind: 'election', name, occurred: true, needed: null, repeatsMin: 1, plan }
+  const remove = (repeated: Scenario): Scenario => ({ ...repeated, faults: [] })
+  return { kind: 'election', name, occurred: true, needed: null, repeatsMin: 1, plan, remove }
 }
 
 /**

@@ -146,6 +146,23 @@ test.each([
   }
 })
 
+// With the seed 4, the election lets 20 of the 40 jobs fail. In the longest election, over 24 jobs fail.
+test.each([
+  ['failed_jobs: [count<24]', 3],
+  ['failed_jobs: [rate<60%]', 3],
+  ['failed_jobs: [count<36]', 0],
+  ['failed_jobs: [rate<90%]', 0],
+])('with %s, a crash of the active node gives %i although its own election is short', async (limit, code) => {
+  const crash = faults('{ at: 2s, for: 15s, do: kill, target: active }')
+  const keys = `duration: 20s\nlag: 1ms..50ms\n${crash}\nexpect: { thresholds: { ${limit} } }`
+  const text = writeLogins(keys, 'mitigation: fast-retry, arrival: { rate: 2/s }').replace('random', 'n1')
+  const result = await runJson(text, '--seed', '4')
+  expect([result.code, result.counters.failed_jobs]).toEqual([code, 20])
+  const elections = (result.unmet_conditions ?? []).filter(({ kind }) => kind === 'election')
+  expect(elections).toHaveLength(code === 0 ? 0 : 1)
+  for (const { repro } of elections) expect((await repeat(text, repro)).counters.failed_jobs).toBeGreaterThan(24)
+})
+
 test('a repeat judges a limit on the maximum', async () => {
   const text = logins(`${spikes('2s')}\nexpect: { thresholds: { job_time: [max<1600ms] } }`)
   expect(await readText(text)).toContain('with a spike, the run missed job_time max<1600ms.')
