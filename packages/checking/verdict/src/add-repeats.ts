@@ -1,5 +1,5 @@
 /**
- * Repeats a simulated run with the lags, faults and routes that did not occur in it, so that luck decides no verdict.
+ * Repeats a simulated run with the lags, faults and routes that did not occur in it, so that it cannot pass by luck.
  */
 
 import {
@@ -93,7 +93,8 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
     (one, at) => !isUpperLimit({ ...one, ...COUNT }) && evaluation.mustHappen[at]?.holds === false,
   )
   const doubts = unlucky?.doubts ?? []
-  // A limit that the first run may have met through lucky routing is still open, because the repeats keep that routing.
+  // A limit that the first run may have met only through lucky routing stays undecided, because the repeats use the
+  // same routing.
   const isRoutingOpen = doubts.length > 0 && hasLuckyRouting(scenario)
   const isRangeOpen =
     range !== undefined &&
@@ -111,7 +112,8 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
     ),
     ...[forDoubts].filter((time) => time > duration),
   ]
-  // If all periods between spikes are alike, the spikes are the only condition that needs a longer run.
+  // `ifClear` is a shorter duration that may already decide the limits. It exists only if all periods between spikes
+  // are alike, in which case the spikes are the only condition that needs a longer run.
   const times = { full: Math.max(0, ...needed), ifClear: unmet.find(isOpen)?.roundToPeriods?.(forDoubts) ?? Infinity }
   const isSettled = needed.length === 0 && !isRangeOpen && !isRoutingOpen
   return { ...tried, unlucky, longer: isSettled ? undefined : runLonger(report, times, doubts, file) }
@@ -145,7 +147,10 @@ function judgeCountDoubt(scenario: Scenario, range: RangeCheck): RangeCheck {
 
 const isFailure = ({ outcome, kind }: ReportedCondition): boolean => outcome === 'harm' && kind !== 'outage'
 
-/** The run has had an election of its own, so a longer one is reported only if it does harm. */
+/**
+ * Repeats the run with a long election, and reports the repeat only if it does harm. The first run has already tested
+ * an election.
+ */
 function repeatWithLongElection(report: MeasuredRun, file: RepeatedFile): readonly ReportedCondition[] {
   const election = planLongElection(report.scenario, report.run, file.watch?.('with other elections'))
   return repeatConditions(election === null ? [] : [election], report, file).filter(isFailure)

@@ -4,7 +4,7 @@ import { formatDuration, micros, sumBy } from '@fourtwelve/protocol'
 import type { CountedCause, JobGroup, Measurements } from '@fourtwelve/scenario'
 import { formatNumber, joinWords } from '@fourtwelve/text'
 
-/** The time of a client's retries is shown with this many digits. */
+/** The time that a client has spent on retries is shown with this many significant digits. */
 const TIME_DIGITS = 2
 
 const MISSING_WRITE = 'a lagging node answered without a write that the job needs'

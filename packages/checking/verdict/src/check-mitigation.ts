@@ -15,23 +15,27 @@ import { measureVariant, type RepeatedFile } from './variants.ts'
  */
 const EVENTS_MAX = 2_000_000
 /**
- * The run stops after this many events if the file limits only failed and stale jobs, which `compare` counts anyway.
+ * The run stops earlier, after this many events, if the file's thresholds are only about failed and stale jobs, which
+ * `compare` counts anyway.
  */
 const EVENTS_FOR_JOBS_MAX = 300_000
 
 const WRONG_JOBS = { reference: 'wrong_jobs', metric: { name: 'wrong_jobs', client: null }, comparator: '<=' } as const
 const NO_HARM: Threshold = { ...WRONG_JOBS, text: 'wrong_jobs count<=0', aggregate: { kind: 'count' }, limit: 0 }
-/** This threshold allows all harm, so that only the threshold beside it can fail a run. */
+/** This threshold allows every job to fail or read a stale value, so that another threshold can be judged alone. */
 const ANY_HARM: Threshold = { ...WRONG_JOBS, text: 'wrong_jobs rate<=1', aggregate: { kind: 'rate' }, limit: 1 }
 
-/** Stands in for a workload that has no file. The repeats that need to change a file's settings are then left out. */
+/**
+ * Stands in for the file of a built-in workload. The repeats that need to change a file's settings are then left out.
+ */
 const WITHOUT_TEXT: RepeatedFile = { set: [], readWritten: () => ({}), load: () => null, writeCommand: () => '' }
 
 /** Returns whether the threshold holds whenever no job is harmed. */
 const limitsHarm = (threshold: Threshold): boolean => threshold.metric.name.endsWith('_jobs') && isUpperLimit(threshold)
 
 /**
- * Returns whether a threshold was missed. Harm from a moved outage counts, since a real one can come during any job.
+ * Returns whether a threshold was missed. Harm in a repeat that moved an outage into a job counts too, because a real
+ * outage can come during any job.
  */
 const isMissed = (findings: readonly Finding[]): boolean =>
   findings.some(({ code, severity }) => severity === 'threshold-missed' || code === 'outage-between-jobs')

@@ -10,12 +10,16 @@ import {
 } from '@fourtwelve/scenario'
 
 /**
- * The number of jobs beyond a limit must differ from the allowed number by the factor `bias`, which covers the shorter
- * run's different mix of calm and disturbed time, and then by this many standard deviations.
+ * A limit is clearly met or missed only if the number of jobs beyond it differs from the allowed number by the factor
+ * `bias`, and then by `deviations` standard deviations. `bias` is needed because a shorter run spends a different share
+ * of its time in spikes of lag.
  */
 const MARGIN = { bias: 1.25, deviations: 3 }
 
-/** Returns whether more jobs can only confirm that a limit of this kind is clearly met or missed. */
+/**
+ * Returns whether a threshold is of a kind that a short run can clearly meet or miss: an upper limit on a count, a rate
+ * or a percentile.
+ */
 export const canBeClear = (one: Threshold): boolean =>
   isUpperLimit(one) && ['count', 'rate', 'percentile'].includes(one.aggregate.kind)
 
@@ -27,7 +31,8 @@ export function areLimitsClear(scenario: Scenario, measurements: Measurements, s
 
 function findSide(threshold: Threshold, measurements: Measurements, scale: number): 'met' | 'missed' | 'close' {
   const { metric, aggregate, comparator, limit } = threshold
-  // The requests of one job are unlucky together, so a share of requests is only as certain as a share of jobs.
+  // The number of jobs serves as the sample size even for a share of requests, because the requests of one job are not
+  // independent.
   const jobs = measurements.valueOfWhole({ ...metric, name: 'jobs' }, { kind: 'count' })
   const share = 'percent' in aggregate ? 1 - aggregate.percent / 100 : limit
   const allowed = aggregate.kind === 'count' ? limit * scale : share * jobs

@@ -95,10 +95,10 @@ export function listHarm(report: MeasuredRun, excused: readonly Threshold[] = []
 }
 
 /**
- * Returns the harm that a repeat has shown, or null if the file allows all of it. Forcing a condition overstates every
- * share, so only the limits that a single job or step can violate are judged. With `judgesCounts`, the condition has
- * occurred only once, as it can in any run of the file, so the limits on the numbers of failed or stale jobs are judged
- * too.
+ * Returns the harm that a repeat has shown, or null if the file allows all of it. A repeat forces a condition such as a
+ * spike, and so harms a larger share of jobs than a real run would. Therefore only the limits that a single job or step
+ * can violate are judged. Pass `judgesCounts` if the condition has occurred only once, as it can in any run of the
+ * file. The limits on the numbers of failed or stale jobs are then judged too.
  */
 export function findRepeatHarm(
   scenario: Scenario,
@@ -130,7 +130,10 @@ export function findRepeatHarm(
     : { text: `the run missed ${missed[0].text}`, severity, cause: null, threshold: missed[0] }
 }
 
-/** Judges the limits on all jobs together, in a run that has had `scale` times the file's jobs. */
+/**
+ * Returns the harm if a run with `scale` times the file's jobs has missed a limit on all jobs together, such as a p99.
+ * Otherwise returns null.
+ */
 export function findMissedLimitHarm(scenario: Scenario, measurements: Measurements, scale: number): RepeatHarm | null {
   const missed = findMissedJobLimit(scenario, measurements, scale)
   if (missed === undefined) return null

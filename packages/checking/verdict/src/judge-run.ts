@@ -31,7 +31,8 @@ export const judgeRun = <Run extends MeasuredRun>(
 })
 
 /**
- * Settles the findings about links between clusters that have no lag, using the repeat that gave them the file's lag.
+ * Updates the findings that a link between clusters has no lag, after a repeat has given those links the file's lag.
+ * The findings are dropped if that repeat did no harm, and otherwise mention the harm.
  */
 function settleLinks(report: MeasuredRun, findings: readonly Finding[]): readonly Finding[] {
   const { links } = report.simulated ?? report

@@ -110,7 +110,8 @@ export function listLiveFindings(
 }
 
 function judgeLeftOut(names: readonly string[], ofSimulation: readonly Finding[] | undefined): readonly Finding[] {
-  // Unlucky jobs that cannot be simulated do not make the run inconclusive, because only their harm changes a verdict.
+  // The run is not inconclusive merely because its jobs could not be simulated with the worst routes and waits. That
+  // simulation changes a verdict only if it finds harm.
   if (names.every((name) => name === UNLUCKY_JOBS && ofSimulation === undefined)) return []
   const start = `The live run did not test ${joinWords(names)}.`
   if (ofSimulation === undefined)

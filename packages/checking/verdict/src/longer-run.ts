@@ -24,17 +24,21 @@ import type { Doubt } from './unlucky/try-plans.ts'
 import { addSettings, limitEvents, simulateVariant, type RepeatedFile } from './variants.ts'
 
 /**
- * Sets the length of the longer run. The run should have so many jobs that the limit allows `allowed` of them to be
- * unlucky. For a very small share that would take too long, so once the run has `enough` jobs, `fewest` suffice.
+ * Sets the number of jobs in the longer run. The run should have so many that the limit allows `allowed` of them to be
+ * slow or harmed, such as 2,000 jobs for a limit of 1%. For a smaller share, that would take too long, so a run with at
+ * least `enough` jobs needs to allow only `fewest`.
  */
 const DECIDING_JOBS = { allowed: 20, fewest: 5, enough: 2_000 }
 
-/** A shorter run is tried first only if it takes at most this share of the time, because it may not be enough. */
+/**
+ * A shorter run is tried before the full one only if it takes at most this share of the full duration, because it may
+ * decide nothing.
+ */
 const SHORTER_SHARE_MAX = 0.5
 
 const COUNT = { kind: 'count' } as const
 
-/** A longer duration adds no jobs if every client stops after a number of them. */
+/** Returns whether every client stops after a fixed number of jobs, so that a longer duration may add no jobs. */
 export const mayEndEarly = ({ clients }: Scenario): boolean =>
   clients.every(
     ({ arrival, flowsMax }) => flowsMax !== null || arrival.kind === 'once' || arrival.kind === 'per-hand-over',
@@ -82,7 +86,10 @@ function raiseFlowsMax(scenario: Scenario, duration: number, scale: number): rea
   return [...jobs].map(([name, max]) => [`clients.${name}.flows_max`, String(max)])
 }
 
-/** A run of the time `ifClear` takes the place of the `full` one, unless it comes close to a limit. */
+/**
+ * Repeats the run with the duration `full`. The shorter duration `ifClear` may be tried first, and is enough if its
+ * result is far from the limits.
+ */
 export function runLonger(
   report: MeasuredRun,
   { full, ifClear }: { readonly full: number; readonly ifClear: number },
@@ -101,7 +108,9 @@ export function runLonger(
 
 interface SimulatedLonger {
   readonly isClear: boolean
-  /** A run with harm needs further simulations, which find out whether its length alone is the cause. */
+  /**
+   * Judges the longer run. If the run shows harm, further simulations find out whether its length alone is the cause.
+   */
   readonly judge: () => LongerRun
 }
 
@@ -115,7 +124,8 @@ function mayHaveAged({ serviceTime }: Scenario, measurements: Measurements): boo
 }
 
 /**
- * Repeats the run for longer. With `doubts`, the clients also get the routing that a real load balancer can give them.
+ * Repeats the run for longer. If `doubts` has limits that unlucky routes could miss, the clients also get the routing
+ * that a real load balancer can give them.
  */
 function simulateLonger(
   { scenario, run, events }: MeasuredRun,
@@ -174,8 +184,8 @@ function simulateLonger(
   const isSlow = ['job_time', 'latency'].includes(harm.threshold?.metric.name ?? '')
   const isSpoiled = (): boolean =>
     (!isSlow || mayHaveAged(scenario, result.measurements)) && hasCalmHarm(longer) && !hasCalmHarm(scenario)
-  // There is no command to repeat a run with moved connections, because `--set` cannot move them under every
-  // mitigation.
+  // A run whose connections were moved to a standby gets no command that repeats it, because `--set` cannot move them
+  // under every mitigation.
   const repro = moved.length === 0 ? file.writeCommand(variant) : null
   return {
     isClear,

@@ -29,7 +29,7 @@ export interface Repeats {
   readonly range?: (RangeCheck & { readonly repro: string | null }) | undefined
   /** `unmet` has the other conditions that the file states, and that the run has not met. */
   readonly unmet?: readonly ReportedCondition[] | undefined
-  /** `unlucky` is present if luck can decide the routes or the waits of jobs. */
+  /** The result of repeating the jobs with the worst routes and waits. It is absent if chance decides neither. */
   readonly unlucky?: UnluckyJobs | undefined
   readonly longer?: LongerRun | undefined
   /** `links` is present if a repeat has given the file's lag to the links between its clusters. */

@@ -11,12 +11,15 @@ export interface RunVariant {
 }
 
 export interface RepeatedFile {
-  /** `set` has the settings of the first run. */
+  /** The values of `--set` in the first run. */
   readonly set: readonly Setting[]
   readonly readWritten: () => JsonObject
   readonly load: (variant: RunVariant) => Scenario | null
   readonly writeCommand: (variant: RunVariant) => string
-  /** Is called when a kind of repeat begins. `how` is a phrase such as `with unlucky jobs`. */
+  /**
+   * Reports that a kind of repeat begins, and returns a listener for its progress. `how` is a phrase such as
+   * `with unlucky jobs`.
+   */
   readonly watch?: ((how: string, duration?: number) => OnProgress) | undefined
 }
 
@@ -75,7 +78,8 @@ export function createVariant(
 ): RunVariant {
   const lags = trial.links.size === 0 ? [] : writeLagSettings(scenario, trial)
   const [path, value = ''] = set.at(-1) ?? []
-  // A mapping may also list links, so only a plain lag is dropped in favor of the trial's.
+  // The last `--set lag=...` is dropped if the trial replaces that lag. A mapping is kept, because it may also list
+  // links.
   const isReplaced = path === 'lag' && lags[0]?.[0] === 'lag' && !value.includes(':')
   return { set: addSettings([...(isReplaced ? set.slice(0, -1) : set), ...lags], more), seed: trial.seed }
 }

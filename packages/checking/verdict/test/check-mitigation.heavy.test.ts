@@ -1,4 +1,4 @@
-/** The tests of the check with which `compare` finds out whether `run` would pass a mitigation. */
+/** Tests the check with which `compare` finds out whether `run` would pass with a mitigation. */
 
 import { parseMitigation } from '@fourtwelve/comparison'
 import { parseScenario } from '@fourtwelve/scenario'
@@ -7,7 +7,7 @@ import { chooseRunCheck } from '../dist/check-mitigation.js'
 
 const PASSES = { harmsJobs: false, missed: [], unchecked: [] }
 
-/** The job reads its own write on a standby after 990 ms. */
+/** Checks the mitigation `name` on a job that reads its own write on a standby after 990 ms. */
 function check(name, thresholds, lag = '1s') {
   const flow = [
     { put: 'secret/data/a', body: { data: {} }, node: 'n0' },

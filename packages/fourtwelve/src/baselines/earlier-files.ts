@@ -14,14 +14,17 @@ export interface EarlierFile extends NamedFile {
   readonly hasClients: boolean
 }
 
-/** A directory is searched for moved scenarios down to this depth, and may have this many YAML and JSON files. */
+/**
+ * The search for moved scenarios descends this many directories, and allows `SEARCHED_FILES_MAX` YAML and JSON files.
+ */
 const DEPTH_MAX = 16
 const SEARCHED_FILES_MAX = 100_000
 
 export const isDirectory = (path: string): boolean => tryOr(false, () => statSync(path, STAT_OPTIONS).isDirectory())
 
 /**
- * Reads a file's name and kind. A file that no longer parses counts as having clients, so that its error is reported.
+ * Reads the name of a baseline's scenario file, and whether it has clients. A file that cannot be parsed counts as
+ * having clients, so that its error is reported.
  */
 export function describeEarlierFile(path: string, location: string, readText: ReadText): EarlierFile {
   const read = readScenario(location, readText)
@@ -35,8 +38,8 @@ export function describeEarlierFile(path: string, location: string, readText: Re
 }
 
 /**
- * Lists the baseline's files at the paths of `files`. If one is missing, the list also has the baseline's scenarios
- * that no longer exist at their own paths, because they may have been moved.
+ * Lists the baseline's files at the paths of `files`. If one is missing, it may have been moved, so the list also has
+ * each scenario of the baseline whose path does not exist in the current directory.
  */
 export async function listEarlierFiles(
   directory: string,

@@ -1,4 +1,4 @@
-/** Reads what `--baseline` names, and finds the partner of each file in it. */
+/** Reads the file or directory that `--baseline` names, and finds the counterpart of each scenario file in it. */
 
 import { isMapping } from '@fourtwelve/protocol'
 import type { ReadText } from '@fourtwelve/scenario'
@@ -17,7 +17,10 @@ interface NewFile extends NamedFile {
 
 const BASELINE_BYTES_MAX = 64 * 1024 * 1024
 
-/** An earlier scenario cannot stand in for a real cluster or a real program. */
+/**
+ * Returns whether the baseline must be a saved result. An earlier scenario cannot stand in for the measurement of a
+ * real cluster or a real program.
+ */
 const needsResult = (command: SavingCommand): boolean => command === 'against' || command === 'program'
 
 /** Reads a baseline that is a file. Returns null if an older release saved it without samples. */
@@ -67,8 +70,9 @@ const isScenario = ([only, ...rest]: readonly unknown[]): boolean =>
   rest.length === 0 && isMapping(only) && ('clients' in only || 'steps' in only) && !('scenario' in only)
 
 /**
- * Returns the partner of each file, or the outcome for a file that cannot be compared. `readText` must return the same
- * text whenever it reads a path. Throws UserError if the baseline is neither a scenario nor a result of the command.
+ * Returns each file's counterpart in the baseline, or the outcome for a file that cannot be compared. `readText` must
+ * return the same text whenever it reads a path. Throws UserError if the baseline is neither a scenario nor a result of
+ * the command.
  */
 export async function findPartners(
   path: string,
@@ -87,7 +91,8 @@ export async function findPartners(
   if (earlier === null)
     return files.map(() => skipComparison(`${path} has no samples, because an older release saved it. Save it again.`))
   const [only] = earlier
-  // A single file is paired with a single saved result that has no name, as a result of `bench` from release 2.0.0.
+  // A single file is paired with a single baseline whatever their paths are, if the baseline is a scenario file or a
+  // result without a name, such as one that `bench` of release 2.0.0 has saved.
   const isOnlyPair =
     !isFolder &&
     files.length === 1 &&

@@ -8,7 +8,7 @@ import { PROGRAM_CLIENT, PROGRAM_FORMAT } from './program-format.ts'
 import { SAVING_COMMANDS, type SavingCommand } from './saving-commands.ts'
 import { BASELINE_FORMAT, type Source, type SourceFlags } from './source.ts'
 
-/** A saved run is the run of a file, or of one mitigation at one lag and size in `bench`. */
+/** The saved figures of one run: of a scenario file, or in `bench`, of one mitigation at one lag and cluster size. */
 export interface SavedRun {
   /** The keys of a run of `bench` are its mitigation, its lag, its number of standbys and its values of `--over`. */
   readonly keys: readonly (string | number)[]
@@ -16,7 +16,10 @@ export interface SavedRun {
   readonly flags: SourceFlags | undefined
   readonly samples: Samples<SavedSample>
   readonly simulated?: Samples<SavedSample> | undefined
-  /** A run of a real cluster or of a program has no source, but names what it has measured. */
+  /**
+   * Describes what was measured, such as the server or the command. Only the run of a real cluster or of a program has
+   * this field, because such a run cannot be simulated again.
+   */
   readonly setup?: Readonly<Record<string, string>>
   /** The time of an empty program, which ran between the runs of the user's program to measure the machine's speed. */
   readonly calibrationMs?: number

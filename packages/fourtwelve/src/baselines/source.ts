@@ -83,7 +83,10 @@ export function createDefinition(
   return { scenario, written }
 }
 
-/** `problem` is published in Markdown and JUnit, so it quotes nothing from the file. */
+/**
+ * The loaded scenario, or a `problem`. The problem quotes nothing from the file, because it is published in Markdown
+ * and JUnit.
+ */
 export type LoadedDefinition = Definition | { readonly problem: string }
 
 async function load(

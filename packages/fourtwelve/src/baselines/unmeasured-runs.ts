@@ -1,4 +1,4 @@
-/** Names the saved runs of `bench` that no new row is compared with, because a pass does not cover them. */
+/** Reports the rows of a `bench` baseline that the new run has not measured, because a pass says nothing about them. */
 
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import { count, joinWords } from '@fourtwelve/text'

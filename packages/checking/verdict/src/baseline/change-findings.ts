@@ -28,7 +28,7 @@ export const skipComparison = (why_not: string, severity: 'note' | 'inconclusive
   findings: listFindings('not-compared', severity, `Not compared: ${why_not}`),
 })
 
-/** Returns the words that follow "worse than the baseline". */
+/** Returns words such as `by over 10%`, which follow "worse than the baseline" in a finding. */
 export const describeTolerance = ({ tolerance, tolerances }: ComparedFigures): string =>
   Object.keys(tolerances).length === 0 ? `by over ${formatPercent(tolerance)}` : 'by more than --tolerance allows'
 

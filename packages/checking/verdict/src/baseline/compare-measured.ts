@@ -26,11 +26,13 @@ export const listUnsupportedPercents = (jobs: number): readonly number[] =>
 
 interface MeasuredOptions {
   readonly tolerances: Tolerances
-  /** Each text names a difference between the two runs. */
+  /** The differences between the setups of the two runs, with one text for each. */
   readonly edits: readonly string[]
-  /** `advice` says how to decide a figure that is undecided. */
+  /** Advice that tells the user how to get a decision on a figure that is undecided. */
   readonly advice: string
-  /** Ignores even a rise above OUTLIER_MS if a percentile lacks jobs, because one slow process start can cause it. */
+  /**
+   * Makes a percentile with too few jobs ignore even a rise above OUTLIER_MS, which one slow process start can cause.
+   */
   readonly ignoresOutliers?: true
 }
 
@@ -38,8 +40,9 @@ const readRise = ({ before, after }: FigureChange): number =>
   before === after ? 0 : (after ?? Infinity) - (before ?? Infinity)
 
 /**
- * Leaves a rise undecided if the machine can have caused it. `noise_ms` is the noise of a median. A busy machine delays
- * the slowest jobs by far more, so the slack of each percentile grows by the same factor as that of the median.
+ * Turns a worse percentile into an undecided one if a busy machine can explain its rise. `noiseMs` is the delay that
+ * the machine may have added to the median. The slowest jobs are delayed far more, so the `slackMs` of each percentile
+ * is scaled by the ratio of `noiseMs` to the median's `slackMs`.
  */
 function doubtTail(change: FigureChange, noiseMs: number): FigureChange {
   const slackMs = PERCENTILES.find(({ figure }) => figure === change.figure)?.slackMs
@@ -103,7 +106,7 @@ export function compareMeasured(
     const lacking = PERCENTILES.filter(({ figure }) => !own.some((change) => change.figure === figure))
     const needs = joinWords(lacking.map(({ figure, jobs }) => `${jobs} jobs for the ${FIGURES[figure].flag}`))
     const text = `${clients.length > 1 ? `For ${client}, both` : 'Both'} results need ${needs}.`
-    // A percentile without enough jobs leaves the result open only if it is the median, or has its own tolerance.
+    // A percentile with too few jobs makes the result inconclusive only if it is the median or has its own tolerance.
     const isNeeded = lacking.some(
       ({ figure }) => figure === 'job_time_p50_ms' || Number.isFinite(tolerances.byFigure[figure]),
     )

@@ -1,4 +1,4 @@
-/** Compares a file of `run` or a row of `bench` with its partner in the baseline. */
+/** Compares a file of `run` or a row of `bench` with its counterpart in the baseline. */
 
 import { listFindings } from '@fourtwelve/checker'
 import { MICROS_PER_MS } from '@fourtwelve/protocol'
@@ -20,7 +20,7 @@ import { haveSameJobs, simulateBoth, type SimulateOptions } from './simulate-bot
 
 type Changes = Pick<ComparedFigures, 'changes' | 'simulated_changes' | 'simulation'>
 type Outcome =
-  /** `whyNotLive` says why only the simulations of a live run were compared. */
+  /** `whyNotLive` is the reason why the live figures were not compared, and only the simulated ones were. */
   | (Changes & { readonly whyNotLive?: string })
   /** `isNoise` is true if the figures were not compared because the machine was overloaded. */
   | { readonly why_not: string; readonly isNoise?: true }
@@ -129,7 +129,7 @@ function joinOutcomes(live: Outcome, simulated: Outcome): Outcome {
   if ('why_not' in simulated) return live
   if ('why_not' in live)
     return live.isNoise === true || simulated.changes.some(isWorse) ? { ...simulated, whyNotLive: live.why_not } : live
-  // Noise does not explain a change that the simulations show too.
+  // An undecided live figure counts as worse if it is worse in the simulations too, which have no noise.
   const confirm = (change: FigureChange): FigureChange =>
     change.outcome === 'undecided' &&
     change.invalid === undefined &&

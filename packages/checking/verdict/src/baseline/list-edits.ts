@@ -22,7 +22,10 @@ const MINOR_KEYS = ['expect', 'name', 'question', 'answer']
 type Value = JsonValue | undefined
 type Path = readonly string[]
 
-/** Returns the number of keys at the start of a path that lead to a value, and whether that value may be shown. */
+/**
+ * Classifies a path in a scenario file. `depth` is the number of keys that name one setting, such as 3 for
+ * `clients.app.routing`. `isPublic` says whether the setting's value may be shown.
+ */
 function classify([top = '', , inner = '', , ofRequest = '']: Path): { depth: number; isPublic: boolean } {
   const isIn = (keys: string, key: string): boolean => keys.split(' ').includes(key)
   if (top === 'steps') return { depth: 3, isPublic: isIn(PUBLIC.request, inner) }

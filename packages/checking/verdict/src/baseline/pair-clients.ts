@@ -4,14 +4,18 @@ import { isMapping } from '@fourtwelve/protocol'
 import { getWrittenName, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 
 export interface PairedClients {
-  /** Maps each client that has a partner to the partner's name in the baseline. */
+  /**
+   * Maps the name of each client that also exists in the baseline to its name there, which differs after a renaming.
+   */
   readonly partners: ReadonlyMap<string, string>
   /**
    * The scenario of the baseline, with renamed clients under their new names. A client's random streams derive from its
    * name, so both scenarios then draw the same numbers.
    */
   readonly renamed: Scenario
-  /** The new clients that may be edited versions of a client that is gone, because they send all of its requests. */
+  /**
+   * The new clients that send all requests of a removed client (`gone`), and so may be edited versions of that client.
+   */
   readonly doubtful: readonly { readonly name: string; readonly gone: string }[]
 }
 

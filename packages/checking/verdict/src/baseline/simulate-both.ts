@@ -9,9 +9,9 @@ import { sortedJson } from './pair-clients.ts'
 import { SamplePool } from './sample-pool.ts'
 import type { SampledRun } from './take-sample.ts'
 
-/** Each client should get this many jobs, so that 20 of them are slower than its p99. */
+/** Each client should run this many jobs, so that 20 of them are slower than its p99. */
 export const JOBS_WANTED = 2_000
-/** While a figure is undecided, a client gets up to this many jobs. */
+/** While a comparison cannot tell a change from chance, it simulates more jobs, up to this many for each client. */
 const JOBS_MAX = 8_000
 
 /**
@@ -19,7 +19,9 @@ const JOBS_MAX = 8_000
  * not a time, so that every machine gets the same verdict.
  */
 const BASELINE_EVENTS_MAX = { factor: 8, spare: 2_000_000 }
-/** The start of a cluster takes about as long as this many events, and so does each request of `given`. */
+/**
+ * Starting a cluster takes about as long as simulating `cluster` events, and each request of `given` as `given` events.
+ */
 const START_EVENTS = { cluster: 200, given: 20 }
 
 export interface SimulateOptions {
@@ -82,7 +84,7 @@ export function simulateBoth(
   if ('why_not' in alone) return whole
   const changes = whole.changes.map((change) => {
     const other = findCounterpart(change, alone.changes)
-    // A figure that is not `ok` beside the busy clients stays so, because those clients may be the cause.
+    // A figure that is not `ok` in the simulation of all clients is kept, because the busy clients may be the cause.
     return other === undefined || (isOk(other) && !isOk(change)) ? change : other
   })
   return { ...whole, changes, jobs: new Map([...whole.jobs, ...alone.jobs]) }
@@ -160,9 +162,9 @@ function addSeeds(
       const changes = compare(after.seed)
       if (changes.some(isWorse) || changes.every(isOk)) break
     } else if (seeds >= nextLook) {
-      // This loop checks for an early end only rarely, because each check can raise a false alarm. For the same reason,
-      // a lag or fault that jobs share counts only once. More 412s never end the loop early, because further jobs may
-      // show a gain that makes up for them.
+      // The loop checks for an early end only rarely, because each check can raise a false alarm. For the same reason,
+      // the check counts the jobs that share a random lag or fault as one observation. A rise in 412s never ends the
+      // loop early, because further jobs may show a gain that makes up for it.
       if (compare(null).some((change) => isWorse(change) && change.figure !== 'http_412_per_job')) break
       nextLook *= 2
     }

@@ -42,7 +42,7 @@ export const listPercentiles = (findTime: (percent: number) => number | undefine
     }),
   )
 
-/** Returns the sample of each client, and that of all together. */
+/** Returns a sample (a summary of the jobs) for each client, and one for all clients together under the key null. */
 export const takeSamples = (report: SampledRun): Samples =>
   new Map([null, ...listClientNames(report.scenario)].map((client) => [client, takeSample(report, client)]))
 

@@ -32,11 +32,13 @@ export function compareFigures(
 
   const [earlier, names] = [listClients(before), listClients(after)]
   const isPartial = earlier.some((name) => before.samples.get(name)?.active_requests === undefined)
-  // A partial sample from release 2.0.0 covers only one program of a client that is split among several.
+  // Release 2.0.0 saved only partial samples. If a client is split among several programs, its partial sample covers
+  // only one of them, and so is not compared.
   const isSplit = after.definition?.scenario.clients.some(({ arrival }) => arrival.share !== undefined) === true
   const ofClients = isPartial && isSplit ? [] : names.flatMap((name) => compare(name, name))
   if (ofClients.length > 0 && !isPartial) return { changes: ofClients }
-  // A worse figure of all clients together is only undecided if a client was added or removed, which may be the cause.
+  // If a client was added or removed, a worse figure for all clients together counts as undecided, because that edit
+  // may be the cause.
   const hasOtherClients = !isSplit && earlier.length > 0 && earlier.length !== names.length
   const ofAll = compare(null, null).map((change): FigureChange =>
     hasOtherClients && isWorse(change) ? { ...change, outcome: 'undecided' } : change,

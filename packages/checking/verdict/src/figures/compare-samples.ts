@@ -13,9 +13,9 @@ const Z_MIN = 3
 const GAIN = { p95: 2 / 3, failed: 0.9 }
 
 /**
- * Limits the common tolerance for shares of harmed jobs. If most jobs are harmed already, 10% more could be all the
- * others. The tolerance therefore applies to at most `ofOthers` of the unharmed jobs: with 10%, up to 2% of them may be
- * harmed too.
+ * Limits the default tolerance for the shares of failed and stale jobs. If most jobs are harmed already, 10% more could
+ * be all the remaining ones. The tolerance therefore applies to at most the share `ofOthers` of the unharmed jobs: with
+ * a tolerance of 10%, up to 2% of them may be harmed too.
  */
 const HARM: { readonly figures: readonly Figure[]; readonly ofOthers: number } = {
   figures: ['failed_share', 'stale_share'],
@@ -35,7 +35,8 @@ const fromShare = (share: number): Moments => ({ mean: share, square: share })
  * test of two proportions.
  */
 function hasRisen(before: SavedSample, after: SavedSample, from: Moments, to: Moments): boolean {
-  // Runs with the same draws differ only in what each job draws for itself.
+  // Jobs that share a random lag or fault are not independent, so the sample size is the number of such draws. If both
+  // runs have had the same draws, these cannot explain a difference, and every job counts.
   const hasSameDraws = before.seed !== null && before.seed === after.seed && before.draws === after.draws
   const countIndependent = ({ jobs, draws }: SavedSample): number =>
     hasSameDraws ? jobs : Math.min(jobs, draws ?? jobs)

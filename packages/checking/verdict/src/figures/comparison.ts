@@ -6,10 +6,10 @@ import type { Scenario } from '@fourtwelve/scenario'
 import type { Figure, FigureChange, Tolerances } from './figures.ts'
 import type { Sample, Samples, SavedSample } from './sample.ts'
 
-/** Says what has measured a result. Only live figures have a date and a machine. */
+/** Describes the release and the seed that have produced a result. Only live figures also have a date and a machine. */
 export interface Origin {
   readonly version: string
-  /** The fixed job of `bench` has no seed. */
+  /** The seed is null for the built-in job of `bench`. */
   readonly seed: number | null
   readonly date?: string | undefined
   readonly machine?: { readonly cpu: string; readonly cores: number; readonly platform: string } | undefined
@@ -24,7 +24,7 @@ export interface Definition {
   readonly written: JsonObject
 }
 
-/** A side is a file of `run`, a row of `bench`, or the counterpart of either in the baseline. */
+/** One side of a comparison: a file of `run`, a row of `bench`, or the counterpart of either in the baseline. */
 export interface Side<One extends SavedSample = Sample> {
   readonly origin: Origin
   /**
@@ -68,7 +68,7 @@ export const listTolerances = ({
   ),
 })
 
-/** `why_not` has whole sentences. */
+/** The compared figures, or in `why_not` whole sentences that say why nothing was compared. */
 export type BaselineComparison = ComparedFigures | { readonly why_not: string }
 
 export interface Compared {

@@ -29,12 +29,17 @@ export interface FigureChange {
   /** The client is null if the figure covers all clients together. */
   readonly client: string | null
   readonly figure: Figure
-  /** A time is null if it falls on a failed job. */
+  /**
+   * The value in the baseline. A percentile of the job time is null, here and in `after`, if it falls on a failed job.
+   */
   readonly before: number | null
   readonly after: number | null
   /** `ok` means that the figure is within the tolerance, or better. */
   readonly outcome: 'ok' | 'undecided' | 'worse'
-  /** The figure exceeds its tolerance but is `ok`, because a gain, a new client or a tolerated change explains it. */
+  /**
+   * Marks a figure that exceeds its tolerance but counts as `ok`, because something acceptable explains the rise: a
+   * gain in another figure, a new client, a tolerated change, or the usual noise between two runs.
+   */
   readonly is_accepted?: true
   /** The percentile falls on a failed job in both results, so the values are those of the jobs that succeeded. */
   readonly is_of_succeeded?: true

@@ -28,21 +28,22 @@ import { listAllRoutes, listDistinctStandbys, routeClient } from './routes.ts'
 export interface Plan {
   readonly scenario: Scenario
   /**
-   * Returns the control, which runs the same jobs on the active node without lag. Harm that it shows has another cause.
+   * Returns the control scenario, which runs the same jobs on the active node without lag. Harm that also occurs there
+   * is not caused by lag.
    */
   readonly createControl: () => Scenario
   /** The number of the standby that the forced routes use, or null if the routes are random. */
   readonly standby: number | null
   /**
-   * The plans with jobs that really exist. They are present if this plan combines shorter pauses than any one job has,
-   * and are run to confirm the harm that it shows.
+   * This plan may combine shorter pauses than any single job of the file has. In that case, `real` has plans with only
+   * the file's actual jobs, which are run to confirm any harm.
    */
   readonly real?: readonly Plan[]
   /** Makes only failed jobs count as harm, because the plan adds a write that its jobs are allowed to miss. */
   readonly countsOnlyFailures?: true
 }
 
-/** A spike is tried at no more than this many times within a job. */
+/** A spike of lag is tried with at most this many different start times within a job. */
 const SPIKE_STARTS_MAX = 4
 
 /** Gives each link its highest lag. With `spikeStart`, the file's spikes begin at that time, and otherwise never. */
@@ -78,9 +79,9 @@ const createControl = (scenario: Scenario): Scenario =>
   removeLag({ ...scenario, clients: scenario.clients.map((client) => routeClient(scenario, client, ON_ACTIVE, 1)) })
 
 /**
- * Lists the plans with forced routes. All clients take their nth route in the same run, unless one waits for another. A
- * writer then stays on the active node, because a standby would delay its hand-over and so hide the lag. A client
- * without an nth route stays there too, and is left out if no job can depend on it.
+ * Lists the plans that force each request onto a chosen node. All clients take their nth route in the same run, unless
+ * one waits for another's write. The writer then stays on the active node, because a standby would delay its hand-over
+ * and so hide the lag. A client with fewer routes stays there too, and is left out if no job can depend on it.
  */
 export function* listForcedPlans(file: Scenario, isShared: boolean): Generator<Plan> {
   const depths = file.clients.map((client) => listChain(client, file.clients).length)
@@ -123,7 +124,10 @@ export function* listCoincidentPlans(file: Scenario): Generator<Plan> {
 
 const SELF_REVOCATION = 'auth/token/revoke-self'
 
-/** All jobs revoke their tokens at the same path, but a job that has logged in by itself affects no other. */
+/**
+ * Returns whether each job revokes only a token from its own login. Such a job affects no other, although all jobs
+ * write to the same path.
+ */
 const revokesOnlyOwnTokens = ({ flow, sessions }: ClientLoad): boolean =>
   flow.every(
     ({ path, token }, at) =>

@@ -5,12 +5,12 @@ import { micros, milliseconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import { findHighestTried, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 
 const FORCED_JOBS = 2
-/** A closed loop runs one job in each of at most this many sessions, and then one more job. */
+/** A client with a closed loop is reduced to one job in each of at most this many sessions, and one more job. */
 const SESSIONS_MAX = 8
 /** The requests of a job take about this long at most, apart from their pauses and the lag. */
 const JOB_TIME: Micros = milliseconds(200)
 
-/** Replaces each list of pauses with its shortest entry, and makes a reader start `ahead` of its writer. */
+/** Replaces each list of pauses with its shortest entry. A reader that starts before its writer does so by `ahead`. */
 const fixPauses = ({ arrival, flow, ...client }: ClientLoad, ahead: number): ClientLoad => ({
   ...client,
   arrival: 'ahead' in arrival && arrival.ahead.length > 0 ? { ...arrival, ahead: [micros(ahead)] } : arrival,
@@ -18,14 +18,18 @@ const fixPauses = ({ arrival, flow, ...client }: ClientLoad, ahead: number): Cli
 })
 
 /**
- * In `bound`, every pause is at its shortest. If no single job has all those pauses, `real` has the quickest real jobs.
+ * The quickest jobs of all clients. In `bound`, every pause is at its shortest. If no job of the file has all those
+ * pauses together, `real` has the quickest jobs that do occur.
  */
 interface QuickJobs {
   readonly bound: readonly ClientLoad[]
   readonly real: readonly (readonly ClientLoad[])[]
 }
 
-/** Lists the quickest jobs of all clients, for the earliest and for the latest start of readers. */
+/**
+ * Lists the quickest jobs of all clients. If readers start at varying times ahead of their writers, the list has one
+ * entry for the earliest start and one for the latest.
+ */
 export function listQuickJobs(file: Scenario): readonly QuickJobs[] {
   const hasAheads = file.clients.some((client) => new Set(listAheads(client)).size > 1)
   return (hasAheads ? [Math.max, Math.min] : [Math.min]).map((choose) => {

@@ -18,8 +18,8 @@ const isBalanced = (client: ClientLoad): boolean =>
   (canSwitchNodes(client) || client.routing.kind === 'sticky') && client.flow.some(({ node }) => node === null)
 
 /**
- * Returns whether a client has random waits, between its retries or from a list of pauses. Such a client can be lucky
- * even if it names its nodes.
+ * Returns whether a client has random waits, between its retries or from a list of pauses. Such a client can pass by
+ * luck even if its requests go to fixed nodes.
  */
 const drawsWaits = ({ mitigation, retry, flow }: ClientLoad): boolean =>
   mitigation !== 'none' || statesRetry(retry) || flow.some(({ longerPauses }) => longerPauses !== undefined)
@@ -35,7 +35,8 @@ export function hasUnluckyJobs(scenario: Scenario): boolean {
 }
 
 /**
- * Forces a client's requests onto `route` instead of the load balancer's choice. `standby` numbers the standby to use.
+ * Forces a client's requests onto `route` instead of the load balancer's choice. `standby` is the number of the standby
+ * to use.
  */
 export function routeClient({ topology }: Scenario, client: ClientLoad, route: Route, standby: number): ClientLoad {
   if (!isBalanced(client)) return client

@@ -1,4 +1,6 @@
-/** Repeats a passing run with unlucky jobs, and finds the harm that its file does not allow. */
+/**
+ * Repeats a passing run with the worst routes and waits that its jobs can get, and finds harm that the file forbids.
+ */
 
 import type { CallRecord, ReplyRecord } from '@fourtwelve/protocol'
 import {
@@ -24,7 +26,10 @@ export interface UnluckyJobs {
   /** Whether all routes were tried. The search ends early if its budget runs out, or a feature is not simulated. */
   readonly isComplete: boolean
   readonly harm: UnluckyHarm | null
-  /** The limits on all jobs together that the unlucky jobs have missed. Only a longer run can decide such a limit. */
+  /**
+   * The limits on all jobs together, such as a p99, that jobs on the worst routes have missed. Only a longer run can
+   * decide such a limit.
+   */
   readonly doubts: readonly Doubt[]
 }
 
@@ -49,13 +54,16 @@ export interface UnluckyHarm {
 }
 
 /**
- * The forced routes may simulate `factor` times the first run's events, and `spare` more. The limits are not times, so
- * that every machine gets the same verdict.
+ * The runs with forced routes may simulate `factor` times the first run's events, and `spare` more. The limit counts
+ * events instead of time, so that every machine gets the same verdict.
  */
 const FORCED_EVENTS_MAX = { factor: 2, spare: 300_000 }
-/** The budget for random routes. It is small unless jobs share data, because the forced routes find most other harm. */
+/**
+ * The runs with random routes have this budget of events. It is small unless jobs share data, because the forced routes
+ * find most other harm.
+ */
 const RANDOM_EVENTS_MAX = { factor: 0.1, spare: 1_000, spareIfShared: 12_000 }
-/** The random routes get up to this many jobs of each client, from up to this many seeds. */
+/** The runs with random routes have up to `jobs` jobs of each client, and use up to `seeds` seeds. */
 const RANDOM_MAX = { jobs: 200, seeds: 20 }
 
 interface Search {
@@ -151,7 +159,8 @@ function tryPlan(plan: Plan, search: Search): Tried {
   if (plan.real !== undefined && doubted.length + suspects.length > 0) return tryPlans(plan.real, search)
   search.doubts.push(...doubted.map((limit) => ({ limit, standby })))
   if (suspects.length === 0) return { harm: null, isComplete }
-  // The control gets twice the events, so that it finishes at least the jobs that the plan has finished.
+  // The control (the same jobs without lag) may simulate twice as many events, so that it finishes at least the jobs
+  // that the plan has finished.
   const control = simulate(plan.createControl(), search, 2 * eventsMax)
   const confirmed = suspects.flatMap((suspect) => confirm(suspect, scenario, control.measurements) ?? [])
   const suspect = confirmed.find((one) => chooseJob(one, judged) !== undefined)
@@ -162,7 +171,10 @@ function tryPlan(plan: Plan, search: Search): Tried {
   return { harm: { job, records, thresholds: suspect.missed, cause, lag: scenario.lag }, isComplete }
 }
 
-/** A suspect is a client with jobs that the file does not allow, or with missed thresholds that one job can violate. */
+/**
+ * A suspect is a client whose jobs have failed or read stale values although the file does not allow that, or have
+ * missed a threshold that a single job can violate.
+ */
 interface Suspect {
   readonly client: ClientLoad
   readonly uncounted: readonly JobGroup[]
@@ -171,8 +183,8 @@ interface Suspect {
 
 function listSuspects(scenario: Scenario, measurements: Measurements): readonly Suspect[] {
   const { thresholds, mustHappen } = scenario.expect
-  // A `must_happen` condition that expects some failed jobs allows any number here, since forced routes raise all
-  // counts.
+  // If a `must_happen` condition expects some failed jobs, any number of them is allowed here, because forced routes
+  // raise all counts.
   const allowing = mustHappen.flatMap((one) =>
     one.limit > 0 ? { ...one, reference: '', aggregate: { kind: 'count' } as const } : [],
   )
@@ -184,7 +196,7 @@ function listSuspects(scenario: Scenario, measurements: Measurements): readonly 
   })
 }
 
-/** Keeps the harm that the control does not have, or returns null if none remains. */
+/** Removes the harm that also occurs in `control`, a run of the same jobs without lag. Returns null if none remains. */
 function confirm({ client, uncounted, missed }: Suspect, scenario: Scenario, control: Measurements): Suspect | null {
   const usual = listWrongJobs(scenario, control).filter((group) => group.client === client.name)
   const missedAnyway = listMissedByJobs(scenario, client, control)
@@ -216,7 +228,10 @@ function recordJob(job: FinishedJob, simulateAgain: (observe: Listeners['observe
   return records
 }
 
-/** Lists the upper limits on all jobs together that a client would miss if all its jobs were as unlucky as these. */
+/**
+ * Lists the upper limits on all jobs together, such as a p99, that a client would miss if all its jobs fared like those
+ * in `measurements`.
+ */
 const listDoubted = ({ file, first }: Search, measurements: Measurements): readonly Threshold[] =>
   listJobLimits(file)
     .filter(isUpperLimit)

@@ -1,4 +1,4 @@
-/** `fourtwelve sweep [FILE] --over PATH=VALUES` */
+/** Defines the command `fourtwelve sweep [FILE] --over PATH=VALUES`. */
 
 import {
   formatAxis,
@@ -108,7 +108,8 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const [first = 0] = firstValues
   const fileWarnings = new Set<string>()
   const warn = (warning: string): void => void fileWarnings.add(warning)
-  // A sweep over a path collects no warnings here, because `checkPathSweep` finds those that hold for all its values.
+  // A sweep over a path of `--set` collects no warnings here, because `checkPathSweep` finds those that hold for all
+  // its values.
   const warnOfWorkload = judged === null ? warn : undefined
   const origin = { ...others[0], [axis.name]: first }
   const loaded = load(origin, warnOfWorkload)
@@ -138,7 +139,8 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     mitigations: applicable.map(({ name }) => name),
     not_applicable: [...leftOut.keys()],
     left_out: Object.fromEntries(leftOut),
-    // A sweep over a path has no assumptions, because `run` judges it and guesses nothing about the user's programs.
+    // A sweep over a path of `--set` lists no assumptions, because it judges each point as `run` does, which guesses
+    // nothing about the user's programs.
     ...(judged === null && { assumptions: listAssumptions(scenario) }),
     axis: axis.name,
     ...(judged !== null && { axes: over.map(({ values, ...scale }) => ({ ...scale, is_range: !isList(values) })) }),

@@ -75,8 +75,9 @@ export function openJudgedFile(
 }
 
 /**
- * Throws UserError if one of the places is invalid, or if a swept value would have no effect. `warn` gets only the
- * warnings that hold at all places, because a range may begin with a useless value, such as 0 retries.
+ * Checks the points in `places` before a sweep starts. Throws UserError if the file is invalid at one of them, or if a
+ * swept value would have no effect. `warn` gets only the warnings that hold at all points, because a range may begin
+ * with a useless value, such as 0 retries.
  */
 export function checkPathSweep(
   file: JudgedFile,

@@ -1,4 +1,7 @@
-/** Compares the rows of a program with those of a saved `--json`. No simulation can repeat them. */
+/**
+ * Compares the rows of `bench -- COMMAND` with a saved `--json`. Only the saved figures are used, because a program
+ * cannot be simulated.
+ */
 
 import type { FileRow } from '@fourtwelve/benchmark'
 import type { Finding } from '@fourtwelve/checker'
@@ -40,19 +43,23 @@ const ADVICE = {
   chance: 'Save the baseline with more --jobs, or raise --tolerance.',
   busy: 'This machine is slower than when the baseline was saved, so repeat this when it is quiet.',
 }
-/** From this ratio of two calibrations on, the machine counts as busy during the slower one. */
+/** The machine counts as busy if an empty program takes at least this many times as long as in the other result. */
 const BUSY_RATIO = 1.5
 
 /**
- * Returns the rise of a time that a slower machine can explain. `slowdown` is the ratio of the calibrations. It is
- * squared, because a program and its cluster have many threads, and suffer more from a busy machine than an empty one.
+ * Returns by how many milliseconds a slower machine alone can raise a job time. `slowdown` is the factor by which an
+ * empty program has become slower. That factor is squared, because the user's program and its cluster have many
+ * threads, and so suffer more from a busy machine.
  */
 function explainRise({ jobs, job_time_ms: times }: SavedSample, slowdown: number): number {
   const percents = [50, 95, 99].filter((percent) => !listUnsupportedPercents(jobs).includes(percent))
   return Math.max(...percents.map((percent) => times[`p${percent}`] ?? 0)) * Math.max(0, slowdown ** 2 - 1)
 }
 
-/** A comparison names those of these settings that differ from the baseline's. `program` must be masked. */
+/**
+ * Returns the settings that are saved with a result, so that a comparison can name those that have changed. The secrets
+ * in `program` must already be masked.
+ */
 export const describeSettings = (program: string, flags: ProgramFlags, { served, balancer }: ClusterRow): Settings => ({
   command: program,
   dialect: served.config.dialect,
@@ -88,7 +95,8 @@ export async function readProgramBaseline(
     if (before === undefined || earlier.calibrationMs === undefined || calibrationMs === undefined)
       throw new Error('each row of a compared program has a sample and a calibration')
     const slowdown = calibrationMs / earlier.calibrationMs
-    // The baseline of a busy machine would hide a slower program, and has fewer 412s than a quiet machine gets.
+    // A baseline from a busy machine is refused, because it would hide a slower program, and has fewer 412s than a
+    // quiet machine gets.
     if (slowdown <= 1 / BUSY_RATIO)
       return skipComparison(
         `This machine was much slower when ${baseline} was saved. Save it again on a quiet machine.`,

@@ -7,7 +7,9 @@ import { countOutOf } from '@fourtwelve/text'
 import { listPercentiles, listUnsupportedPercents, type Sample } from '@fourtwelve/verdict'
 import type { Job } from './run-jobs.ts'
 
-/** The start of a process varies by this much between two benchmarks, so a smaller rise of a time is accepted. */
+/**
+ * The time to start a process varies by this much between two benchmarks, so a smaller rise in job time is accepted.
+ */
 export const PROGRAM_NOISE_MS = 5
 
 export type CountedJob = Omit<Job, 'output'> & { readonly calibrationMs: number | null }
@@ -89,7 +91,10 @@ export function listHarmedJobs(jobs: readonly CountedJob[]): readonly Finding[] 
   ]
 }
 
-/** Returns a sentence if the command has exited with 0 without the response that it had asked for. */
+/**
+ * Returns a warning if the command has exited with 0 although a lagging node had rejected one of its requests for good.
+ * Otherwise returns null.
+ */
 export function describeIgnoredErrors(jobs: readonly CountedJob[], behindStatus: number): string | null {
   const ignoring = jobs.flatMap((job) => (hasFailed(job) ? [] : (job.abandoned ?? [])))
   return ignoring.length === 0

@@ -11,15 +11,15 @@ export interface JobTraffic {
   readonly forwarded: number
   readonly activeRequests: number
   readonly walEntries: number
-  /** The job has sent only reads, and none of them has written to the log. */
+  /** Whether the job has sent only reads, and none of them has written to the WAL. */
   readonly hasOnlyRead: boolean
-  /** The job has got a stale value or a 403 due to lag, and has not repeated that request as its next one. */
+  /** Whether the job has got a stale value or a 403 due to lag, and has not repeated that request right away. */
   readonly isStale: boolean
-  /** The job has left this request, such as `GET secret/data/app`, with the response of a node that is behind. */
+  /** A request such as `GET secret/data/app` that a lagging node has rejected, and that the job gave up on, or null. */
   readonly abandoned: string | null
-  /** A request has got a stale value, or an error due to lag. */
+  /** Whether a request has got a stale value, or an error due to lag. */
   readonly isAffected: boolean
-  /** A request has reached a node that was behind, with or without an effect. */
+  /** Whether a request has reached a node that was behind, even if that had no effect. */
   readonly hasMetLag: boolean
 }
 
@@ -30,9 +30,9 @@ export interface TrafficCounter {
   take(): JobTraffic
 }
 
-/** Every run starts on a new log, whose active node is the first. */
+/** `n0` is the active node at the start of every run, because the cluster is restored from a backup before each. */
 const ACTIVE = nodeId(0)
-/** A job's refused requests are remembered for up to this many paths. */
+/** At most this many different rejected requests are remembered for one job. */
 const ABANDONED_MAX = 1_000
 
 const startCounts = (): Record<'forwarded' | 'activeRequests' | 'walEntries' | 'writes' | 'stale', number> => ({
@@ -55,7 +55,7 @@ export function createTrafficCounter(dialect: Dialect): TrafficCounter {
     counts.writes += Number(!isReadMethod(method))
     if (effect !== 'rejected') abandoned.delete(request)
     else if (abandoned.size < ABANDONED_MAX) abandoned.add(request)
-    // A program that polls until it sees its write has not used the stale value.
+    // A stale read does not count if the next request repeats it, because the program is then polling for its write.
     if (request === lastStale) counts.stale -= 1
     lastStale = effect === 'stale' || effect === 'denied' ? request : null
     if (lastStale !== null) counts.stale += 1

@@ -1,6 +1,6 @@
 /**
- * Is the entry point of the process that starts and times the user's command. The process is small, because the start
- * of a child takes longer the more memory its parent has.
+ * The entry point of the process that starts and times the user's command. This process is kept small, because starting
+ * a child takes longer the more memory its parent has.
  */
 
 import { startClient, type Words } from '@fourtwelve/grader/client-process'
@@ -16,7 +16,7 @@ export interface Ending {
   readonly ms: number
   /** The exit code is null if the command was stopped. */
   readonly code: number | null
-  /** This is the end of what the command has printed. */
+  /** The last part of the command's output. */
   readonly output: string
 }
 
@@ -24,8 +24,9 @@ export type LaunchResult = Ending | { readonly error: string }
 
 let stopCommand = (): void => undefined
 /**
- * Node.js needs about 2 ms to start any child, which is no cost of the command. Only the quickest start so far is
- * subtracted, because on a busy machine, the command can have run for a while when `startClient` returns.
+ * The shortest time that starting a child has taken so far, usually about 2 ms. It is subtracted from each run, because
+ * it is a cost of Node.js and not of the command. The run's own start time is not used, because on a busy machine, the
+ * command can have run for a while when `startClient` returns.
  */
 let quickestStartMs = Infinity
 
@@ -52,5 +53,5 @@ process.on('message', (message: Launch | 'stop') => {
   if (message === 'stop') stopCommand()
   else void launch(message).then((result) => process.send?.(result))
 })
-// The exit kills a command that still runs, as after SIGKILL of fourtwelve.
+// If fourtwelve ends, even by SIGKILL, this process exits, which kills a command that still runs.
 process.on('disconnect', () => process.exit())

@@ -12,9 +12,9 @@ const OUTPUT_LINES_MAX = 4
 const INDENT = '  '
 
 export interface ProgramMask {
-  /** `program` is the command as a line for a shell. */
+  /** The user's command as one line for a shell, without its secrets. */
   readonly program: string
-  /** `command` repeats the benchmark. */
+  /** The `bench` command that repeats the benchmark, without its secrets. */
   readonly command: string
   readonly maskText: (text: string) => string
   readonly formatOutput: (output: string, width: number, isVerbose: boolean) => readonly string[]

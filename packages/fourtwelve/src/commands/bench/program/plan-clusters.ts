@@ -14,7 +14,7 @@ import { DEFAULT_BALANCER, type ProgramFlags } from './program-options.ts'
 
 const DEFAULT_LAG = '100ms'
 
-/** These mitigations need no change to the program. */
+/** The mitigations that are measured for a program. All of them work without a change to that program. */
 const PROGRAM_ROWS: Readonly<Record<DialectName, readonly string[]>> = {
   vault: ['none', 'new-token-forwarding', 'disable-performance-standby', 'active-only'],
   openbao: ['none', 'disable-standby-reads', 'missing-header-forward', 'active-only'],
@@ -27,13 +27,13 @@ export interface ClusterRow {
 }
 
 export interface ProgramPlan {
-  /** All clusters have these flags. */
+  /** The flags of `serve` that all clusters share. */
   readonly flags: ServeFlags
   /** This row has no lag and no mitigation, and shows what the program costs by itself. */
   readonly reference: ClusterRow
-  /** `--check` judges the reference only if the flags ask for such a row. */
+  /** Whether the flags ask for a row without lag and mitigation. Only then does `--check` judge `reference`. */
   readonly isReferenceAsked: boolean
-  /** Neither a flag nor the configuration states a lag. */
+  /** Whether the default lag is used, because neither a flag nor the configuration states one. */
   readonly isLagDefault: boolean
   /** The rows of a group have the same lag and size, and their clusters run side by side. */
   readonly groups: readonly (readonly ClusterRow[])[]
@@ -46,7 +46,10 @@ export const hasLag = ({ served }: Pick<ClusterRow, 'served'>): boolean => choos
 export const readsOnStandbys = ({ served, balancer }: ClusterRow): boolean =>
   balancer !== 'plain' && !served.config.disable_performance_standby
 
-/** A mitigation changes a scenario, so it is applied to this one, with the servers of the configuration. */
+/**
+ * A mitigation can be applied only to a scenario, which a program lacks. This scenario stands in for the program, and
+ * gets the servers of the configuration.
+ */
 const STAND_IN = `duration: 1s
 clients: [{ name: program, arrival: { rate: 1/s }, routing: random, flow: [{ get: secret/data/app }] }]`
 

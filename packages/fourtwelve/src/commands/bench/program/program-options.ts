@@ -1,4 +1,4 @@
-/** Defines the flags of `bench -- COMMAND`, and tells a command from a scenario file. */
+/** Defines the flags of `bench -- COMMAND`, and decides whether the arguments are a command or a scenario file. */
 
 import type { Mitigation } from '@fourtwelve/comparison'
 import type { Words } from '@fourtwelve/grader/client-process'
@@ -67,7 +67,7 @@ export function readSubject({ args, parent }: Command): {
   readonly file: string | undefined
   readonly words: Words | undefined
 } {
-  // Only the parent's arguments still have the `--`.
+  // Commander removes the `--` from a subcommand's arguments, but keeps it in those of the parent command.
   const typed = parent?.args ?? []
   const after = typed.includes('--') ? typed.slice(typed.indexOf('--') + 1) : null
   const [file, ...more] = args.slice(0, args.length - (after?.length ?? 0))

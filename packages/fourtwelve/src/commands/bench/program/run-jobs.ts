@@ -38,7 +38,7 @@ export interface Runner {
   readonly reference: RunningRow
   /** Returns the milliseconds that an empty program takes, which show how fast the machine is at the moment. */
   calibrate(): Promise<number>
-  /** The clusters of these rows run until the promise of `use` settles. */
+  /** Starts a cluster for each row, calls `use`, and stops the clusters when its promise settles. */
   withRows(rows: readonly ClusterRow[], use: (running: readonly RunningRow[]) => Promise<void>): Promise<void>
 }
 
@@ -61,10 +61,16 @@ type UseCluster = (cluster: RowCluster) => Promise<void>
 
 const NO_TOKEN = { VAULT_TOKEN: undefined, BAO_TOKEN: undefined }
 
-/** This process is quiet if its threads use at most `cpuMicros` within `ms`. A run waits for up to `tries` checks. */
+/**
+ * This process counts as idle if its threads use at most `cpuMicros` of CPU time within `ms`. Before each run of the
+ * command, that is checked up to `tries` times.
+ */
 const QUIET = { ms: 10, cpuMicros: 2_000, tries: 5 }
 
-/** After a restore, the nodes' threads still write and collect garbage, which would count as time of the command. */
+/**
+ * Waits until this process is idle. After a restore, the nodes' threads still write and collect garbage, which would
+ * slow down the command.
+ */
 async function waitUntilQuiet(): Promise<void> {
   for (let tries = 0; tries < QUIET.tries; tries++) {
     const before = process.cpuUsage()

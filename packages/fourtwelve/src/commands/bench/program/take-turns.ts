@@ -7,8 +7,8 @@ import type { ProgramFlags } from './program-options.ts'
 import type { Job, Runner, RunningRow } from './run-jobs.ts'
 
 /**
- * Without `--jobs`, each row gets this many runs, and as many more as a group of rows can make in `FILLED_MS`.
- * A comparison with a baseline always needs this many.
+ * Without `--jobs`, each row runs the command at least this many times, and further times until the rows that run side
+ * by side have used up `FILLED_MS`. A comparison with a baseline always needs at least this many runs.
  */
 const RUNS_MIN = 10
 const FILLED_MS = 10_000
@@ -37,7 +37,10 @@ interface TurnOptions {
   readonly flags: ProgramFlags
   readonly now: () => number
   readonly onStage: (group: number, detail: string) => void
-  /** `calibrationMs` is the calibration of the job's round. It is null unless the result is saved or compared. */
+  /**
+   * Receives each measured run. `calibrationMs` is the time that an empty program took in the same round, or null
+   * unless the result is saved or compared.
+   */
   readonly onJob: (row: ClusterRow, job: Job, calibrationMs: number | null) => void
   /** Returns those of the rows whose comparison with the baseline needs further runs. */
   readonly listUndecided: (rows: readonly ClusterRow[]) => readonly ClusterRow[]
@@ -67,7 +70,8 @@ export async function runInTurns({ reference, withRows, calibrate }: Runner, opt
       'A run of the command sent no request to its cluster. Each run must read VAULT_ADDR, and send more than sys/health to it.'
     throw new UnusableProgram('no-requests', text, job)
   }
-  // With `--check`, a warm-up that was harmed counts as the row's first job, because the later jobs could be lucky.
+  // With `--check`, a warm-up run that has failed or read a stale value counts as the row's first job, because the
+  // later jobs could be lucky.
   const harmedWarmUps = new Map<RunningRow, Job>()
   const warmUp = async (running: RunningRow): Promise<void> => {
     const job = await run(running)
