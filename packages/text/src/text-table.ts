@@ -42,9 +42,13 @@ const BELOW_WIDTH_MIN = 40
 /** Cells are not cut below this width, because they would become unreadable. */
 const CUT_WIDTH_MIN = 12
 
+const isAscii = (text: string): boolean => /^[ -~]*$/.test(text)
+/** The bundle loads `string-width` on first use, which takes a twentieth of a short run. ASCII does not need it. */
+const measureText = (text: string): number => (isAscii(text) ? text.length : stringWidth(text))
+
 /** Control characters are replaced before a cell is measured, because their replacements take room. */
 const showCell = (text: string): string => showControlCharacters(text.replaceAll(/\r?\n|\t/g, ' '))
-const measureCell = (text: string): number => stringWidth(showCell(text))
+const measureCell = (text: string): number => measureText(showCell(text))
 
 /** The width of each column. 0 for columns without text. */
 const widthsOf = (columns: readonly Column[], rows: readonly Row[]): readonly number[] =>
@@ -102,7 +106,7 @@ export function textTable(
         const width = widths[at] ?? 0
         if (width === 0) return []
         const text = cutToWidth(showCell(whole), width)
-        const space = ' '.repeat(Math.max(0, width - stringWidth(text)))
+        const space = ' '.repeat(Math.max(0, width - measureText(text)))
         const painted = text === '' || paint === undefined ? text : paint(text)
         if (columns[at]?.align === 'right') return [space + painted]
         return [at === last ? painted : painted + space]
@@ -127,7 +131,7 @@ export function textTable(
 }
 
 function cutToWidth(text: string, width: number): string {
-  if (stringWidth(text) <= width) return text
+  if (measureText(text) <= width) return text
   const [start = ''] = splitAtWidth(text, width - 1)
   return `${start}…`
 }
@@ -137,7 +141,7 @@ function* splitAtWidth(text: string, width: number): Generator<string> {
   let part = ''
   let used = 0
   for (const character of splitCharacters(text)) {
-    const needed = stringWidth(character)
+    const needed = measureText(character)
     if (used + needed > width) {
       yield part
       part = ''
@@ -151,6 +155,6 @@ function* splitAtWidth(text: string, width: number): Generator<string> {
 
 /** The segmenter keeps accents and emoji whole. It is slow, and ASCII does not need it. */
 function* splitCharacters(text: string): Generator<string> {
-  if (/^[ -~]*$/.test(text)) yield* text
+  if (isAscii(text)) yield* text
   else for (const { segment } of new Intl.Segmenter().segment(text)) yield segment
 }
