@@ -13,6 +13,7 @@ import {
   type Side,
   type SimulateOptions,
 } from '@fourtwelve/verdict'
+import { tuneIfLong } from '../runners/v8-settings.ts'
 import { startActivity } from '../terminal/activity.ts'
 import type { Io } from '../terminal/io.ts'
 import type { EarlierFile } from './earlier-files.ts'
@@ -55,7 +56,7 @@ export function compareSides(
   const onSeed = (jobs: number): void =>
     show('comparing with the baseline', () => `${formatNumber(jobs)} of ${formatNumber(JOBS_WANTED)} jobs`)
   try {
-    const { comparison, findings } = compareWithBaseline(before, after, { ...options, onSeed })
+    const { comparison, findings } = compareWithBaseline(before, after, { ...options, onSeed: tuneIfLong(onSeed) })
     const isWeak = before.definition === null && findings.every(({ severity }) => severity === 'note')
     return {
       comparison,

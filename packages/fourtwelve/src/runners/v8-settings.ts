@@ -1,6 +1,5 @@
 /** The settings of V8 for threads that simulate. */
 
-import type { OnProgress } from '@fourtwelve/scenario/simulated'
 import { setFlagsFromString } from 'node:v8'
 
 const NODE_MAJOR = Number.parseInt(process.versions.node)
@@ -20,11 +19,11 @@ export function limitInlining(work: 'comparison' | 'search'): void {
  * Wraps `onProgress`, and limits V8's inlining at the second report of progress, which only a long run reaches. V8
  * hardly optimizes a shorter run, and changing a flag would invalidate the cached code of the files loaded later.
  */
-export function tuneIfLong(onProgress: OnProgress): OnProgress {
+export function tuneIfLong<Progress>(onProgress: (progress: Progress) => void): (progress: Progress) => void {
   let reports = 0
-  return (time) => {
+  return (progress) => {
     if (++reports === 2) limitInlining('search')
-    onProgress(time)
+    onProgress(progress)
   }
 }
 
