@@ -4,6 +4,7 @@
  */
 
 import { DIALECTS, type DialectName } from '@fourtwelve/protocol'
+import { formatShare } from '@fourtwelve/text'
 
 /**
  * The share of entries that must lack a User-Agent before the warning is given. A lower share is normal, because some
@@ -17,7 +18,7 @@ const MISSING_SHARE_MIN = 0.25
  */
 export function checkUserAgents(missing: number, dialect: DialectName): readonly string[] {
   if (missing < MISSING_SHARE_MIN) return []
-  const part = missing === 1 ? 'The log has' : `${Math.floor(100 * missing)}% of the log has`
+  const part = missing === 1 ? 'The log has' : `${formatShare(missing)} of the log has`
   // A standby of OpenBao loads the setting only when it starts, or when the write is sent to that standby.
   const where = dialect === 'openbao' ? ' to each node' : ''
   return [

@@ -2,7 +2,7 @@
 
 import { DIALECTS, formatDuration, seconds } from '@fourtwelve/protocol'
 import { describeQuotaStop, LATE_WRITE_ERROR } from '@fourtwelve/real-cluster'
-import { count } from '@fourtwelve/text'
+import { count, formatShare } from '@fourtwelve/text'
 import { formatMs } from '../samples/fit-lag.ts'
 import { findWideMargin, listCutOff, type Measured, type StandbyResult } from './probe-result.ts'
 
@@ -147,7 +147,7 @@ function describeStalls(
 function describeBalancer(standby: StandbyResult): string | null {
   const { address, balancer, standby_share: share, samples } = standby
   if (!balancer || samples === 0) return null
-  return `${address} is a load balancer, and standbys answered ${Math.round(share * 100)}% of its requests. The figures are those of the slowest standby. For more exact figures, give the address of every node.`
+  return `${address} is a load balancer, and standbys answered ${formatShare(share)} of its requests. The figures are those of the slowest standby. For more exact figures, give the address of every node.`
 }
 
 function describeLostActive({ outcome, method, addresses }: Measured): string | null {
