@@ -2,6 +2,8 @@
 
 import { ALL_MUTANTS } from '@fourtwelve/mutants'
 import { startCluster } from 'fourtwelve'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
@@ -10,8 +12,10 @@ import { launchForTest, type Environment } from '../../../../test/kit/programs.t
 const COMMAND = fileURLToPath(new URL('../../launch.js', import.meta.url))
 
 /** Returns a function that runs the command in a new folder, checks its exit code, and returns the output. */
-function prepare(variables: Environment = {}): (line: string, expectedCode?: number) => Promise<string> {
-  const cwd = createFolder('fourtwelve-defaults-')
+function prepare(
+  variables: Environment = {},
+  cwd = createFolder('fourtwelve-defaults-'),
+): (line: string, expectedCode?: number) => Promise<string> {
   const env = { PATH: process.env['PATH'], HOME: cwd, ...variables }
   return async (line, expectedCode = 0) => {
     const { code, out, errors } = await launchForTest([process.execPath, COMMAND, ...line.split(' ')], { cwd, env })
@@ -52,4 +56,24 @@ test('`probe` measures the lag of a cluster', async () => {
   expect(await prepare({ VAULT_TOKEN: cluster.token })(`probe ${cluster.addresses.join(' ')}`)).toContain(
     'fourtwelve compare --lag',
   )
+})
+
+test('`bench` measures its four tables', async () => {
+  const out = await prepare()('bench')
+  for (const title of ['Retry or forward?', 'Capacity:', 'One request:', 'Service against batch tokens:'])
+    expect(out).toContain(title)
+})
+
+const GUIDE = readFileSync(new URL('../../../../docs/guides/benchmarks.md', import.meta.url), 'utf8')
+
+test.each([
+  ['bench deploy.yaml', /^\W*new-token-forwarding /m],
+  ['bench deploy.yaml --mitigation fast-retry --over network.client=1ms,10ms,50ms', /50ms/],
+  ['bench deploy.yaml --lags 50ms,200ms --mitigation fast-retry --check', /^PASS /m],
+  ['sweep deploy.yaml --set clients.deploy.mitigation=fast-retry --over clients.deploy.retry.max=0..50', /works from/],
+])('`%s` works as the guide to benchmarks shows it', async (line, expected) => {
+  expect(GUIDE).toContain(`npx fourtwelve ${line}\n`)
+  const folder = createFolder('fourtwelve-defaults-')
+  writeFileSync(join(folder, 'deploy.yaml'), /^```yaml\n([^]*?)^```/m.exec(GUIDE)[1])
+  expect(await prepare({}, folder)(line)).toMatch(expected)
 })
