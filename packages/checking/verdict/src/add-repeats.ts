@@ -119,7 +119,10 @@ function repeatRun(report: MeasuredRun, file: RepeatedFile): Repeats {
   return { ...tried, unlucky, longer: isSettled ? undefined : runLonger(report, times, doubts, file) }
 }
 
-/** The jobs have their own repeats for a range under `lag`, so those of the steps do not judge them. */
+/**
+ * Returns whether the repeats for a condition decide the result of the jobs. A `step-range` repeat checks only the
+ * steps of a file with clients, because `checkRange` already tries the jobs at the lags of that range.
+ */
 const isForced = ({ kind }: UnmetCondition, { clients }: Scenario): boolean =>
   kind !== 'step-range' || clients.length === 0
 
@@ -185,7 +188,7 @@ function findConditionHarm(scenario: Scenario, condition: UnmetCondition, result
       isForced(condition, scenario),
       ['spike', 'repeated-fault'].includes(condition.kind),
     )
-  // A moved outage or a longer election still occurs only once, so the limits on shares and counts of jobs are judged
-  // too. The steps are not judged, because they may be written for the times of the first run.
+  // A moved outage or a longer election still occurs only once, so the limits on all jobs together, such as a share or
+  // a percentile, are judged too. The steps are not judged, because they may be timed for the first run.
   return findRepeatHarm(scenario, { ...result, run: null }) ?? findMissedLimitHarm(scenario, result.measurements, 1)
 }

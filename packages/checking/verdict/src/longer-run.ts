@@ -25,8 +25,8 @@ import { addSettings, limitEvents, simulateVariant, type RepeatedFile } from './
 
 /**
  * Sets the number of jobs in the longer run. The run should have so many that the limit allows `allowed` of them to be
- * slow or harmed, such as 2,000 jobs for a limit of 1%. For a smaller share, that would take too long, so a run with at
- * least `enough` jobs needs to allow only `fewest`.
+ * slow or harmed, such as 2,000 jobs for a limit of 1%. For a limit such as 0.1%, that would take too long. So a run
+ * with at least `enough` jobs is also long enough if the limit allows `fewest` of them to be slow or harmed.
  */
 const DECIDING_JOBS = { allowed: 20, fewest: 5, enough: 2_000 }
 

@@ -16,8 +16,8 @@ export function limitInlining(work: 'comparison' | 'search'): void {
 }
 
 /**
- * Wraps `onProgress`, and limits V8's inlining at the second report of progress, which only a long run reaches. V8
- * hardly optimizes a shorter run, and changing a flag would invalidate the cached code of the files loaded later.
+ * Wraps `onProgress`, and limits V8's inlining at the second report of progress. V8 hardly optimizes work that ends
+ * before that report, and changing a flag would invalidate the cached code of the files loaded later.
  */
 export function tuneIfLong<Progress>(onProgress: (progress: Progress) => void): (progress: Progress) => void {
   let reports = 0

@@ -7,6 +7,7 @@
 import { formatDuration, micros, MICROS_PER_MS, type HistoryRecord } from '@fourtwelve/protocol'
 import { RECOVERY } from '../evaluate/outage-requests.ts'
 import type { Scenario } from '../model/scenario.ts'
+import { listJobLimits } from '../run/range-check.ts'
 import type { Repeat, UnmetCondition } from '../run/repeat.ts'
 import type { ScenarioRun } from '../run/scenario.ts'
 import { NOTHING_GIVEN } from '../schema/given.ts'
@@ -48,7 +49,9 @@ export function planLongElection(
   const longest = findLongest(scenario, starts, elections, onProgress)
   if (longest === undefined || longest.seed === scenario.seed) return null
   const { seed, length, end } = longest
-  const repeat: Repeat = { trial: { default: null, links: new Map(), seed }, settings: [], until: end + RECOVERY }
+  // A limit on all jobs together, such as `count<40`, also counts the jobs that fail long after the election.
+  const until = listJobLimits(scenario).length > 0 ? Infinity : end + RECOVERY
+  const repeat: Repeat = { trial: { default: null, links: new Map(), seed }, settings: [], until }
   const name = `an election of ${formatDuration(micros(Math.round(length / MICROS_PER_MS) * MICROS_PER_MS))}`
   const plan = (nth: number): Repeat | null => (nth === 0 ? repeat : null)
   const remove = (repeated: Scenario): Scenario => ({ ...repeated, faults: [] })

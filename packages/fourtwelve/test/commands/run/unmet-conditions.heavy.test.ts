@@ -163,6 +163,14 @@ test.each([
   for (const { repro } of elections) expect((await repeat(text, repro)).counters.failed_jobs).toBeGreaterThan(24)
 })
 
+test('the repeat with the longest election also counts the jobs that fail long after it', async () => {
+  const crash = faults('{ at: 2s, for: 15s, do: kill, target: active }')
+  const keys = `duration: 60s\nlag: 1s\n${crash}\nexpect: { thresholds: { failed_jobs: [count<46] } }`
+  const result = await runJson(writeLogins(keys, 'arrival: { rate: 2/s }'), '--seed', '1')
+  expect([result.code, result.counters.failed_jobs]).toEqual([3, 44])
+  expect(listFound(result, 'harm-in-repeat')).toEqual([expect.stringMatching(/an election .* count<46 \(got 52\)/)])
+})
+
 test('a repeat judges a limit on the maximum', async () => {
   const text = logins(`${spikes('2s')}\nexpect: { thresholds: { job_time: [max<1600ms] } }`)
   expect(await readText(text)).toContain('with a spike, the run missed job_time max<1600ms.')
