@@ -67,7 +67,9 @@ describe('run --live', () => {
     expect(listMissedSteps(printed)).toEqual([])
     // Only a slow machine may prevent a pass, because tests assert no times.
     const reasons = printed.findings.filter(({ severity }) => severity !== 'note' && severity !== 'warning')
-    expect(reasons.filter((one) => one.code !== 'slow-machine' && one.code !== 'overloaded')).toEqual([])
+    const isOfMachine = (one) =>
+      ['slow-machine', 'overloaded'].includes(one.code) || one.text.includes('This machine was slow')
+    expect(reasons.filter((one) => !isOfMachine(one))).toEqual([])
     expect([code, printed.runtime, printed.fingerprint]).toEqual([reasons.length === 0 ? 0 : 2, 'live', null])
   })
 })

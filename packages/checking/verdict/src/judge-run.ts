@@ -14,7 +14,7 @@ import { explainJwtDate } from '@fourtwelve/scenario/simulated'
 import { count } from '@fourtwelve/text'
 import { UNCHECKED_REASONS } from './condition-text.ts'
 import { describeMissed, listStepFailures, listViolations } from './harm.ts'
-import { listLiveFindings } from './live-findings.ts'
+import { listLiveFindings, SLOW_MACHINE, wasMachineSlow } from './live-findings.ts'
 import { listSimulatedHarm } from './repeat-findings.ts'
 import type { MeasuredRun, RunReport } from './run-report.ts'
 import { listSkippedChecks } from './skipped-checks.ts'
@@ -74,7 +74,8 @@ function listUntested(report: MeasuredRun): readonly Finding[] {
   const { scenario, run, evaluation, unmet = [] } = report
   const { thresholds, mustHappen } = evaluation
   const missed = mustHappen.filter(({ holds, text }) => !holds && report.longer?.happened.includes(text) !== true)
-  const absent = `${describeMissed(scenario, missed)} must happen, but did not. Change the file so that it does, or remove the condition.`
+  const advice = wasMachineSlow(report) ? SLOW_MACHINE : 'Change the file so that it does, or remove the condition.'
+  const absent = `${describeMissed(scenario, missed)} must happen, but did not. ${advice}`
   const empty = [...thresholds, ...mustHappen].flatMap(({ text, unchecked }) =>
     unchecked === undefined
       ? []

@@ -23,10 +23,14 @@ import { nameUnmet } from './unmet-text.ts'
 
 const DELAYED_JOBS = 'This machine delayed some jobs, which raises their times and can hide a 412.'
 const TO_DECIDE = 'To decide, use a quiet machine, or a simulated run.'
+export const SLOW_MACHINE: string = `This machine was slow, which may be the cause. ${TO_DECIDE}`
 
 /** Says why a live run has not kept its schedule, or returns null if it has. */
 export const describeOverload = ({ live }: Pick<MeasuredRun, 'live'>): string | null =>
   [live?.overload ?? [], live?.whyStopped ?? []].flat().join(' ') || null
+
+export const wasMachineSlow = (report: Pick<MeasuredRun, 'live'>): boolean =>
+  describeOverload(report) !== null || report.live?.hasStalled === true
 
 const nameNotApplied = (key: string): string => (/client|forwarding/.test(key) ? `${key} (below 1ms)` : key)
 
@@ -88,7 +92,7 @@ export function listLiveFindings(
       ({ holds }, at) => !holds && report.evaluation.thresholds[at]?.holds === false,
     )
   const isInDoubt = mayBlameMachine(report) && !isSimulatedHarm && (found === undefined || !missesLiveThreshold())
-  const doubt = `${harm.map(({ text }) => text).join(' ')} This machine was slow, which may be the cause. ${TO_DECIDE}`
+  const doubt = `${harm.map(({ text }) => text).join(' ')} ${SLOW_MACHINE}`
   const hidden = listThresholds(scenario, true).flatMap(({ text, metric }) =>
     isCountName(metric.name) && live?.disturbed.includes(text) === true && harm.length === 0
       ? `${text} was not checked, because this machine delayed all jobs of a client. ${TO_DECIDE}`
