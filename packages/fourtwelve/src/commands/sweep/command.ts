@@ -263,4 +263,4 @@ function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: I
 }
 
 const progressText = (points: number, finished: number, curves: number): string =>
-  `${progressBar(finished / curves)} ${finished} of ${curves} curves, ${points} points`
+  `${progressBar(finished / curves)} ${finished} of ${count(curves, 'curve')}, ${count(points, 'point')}`
