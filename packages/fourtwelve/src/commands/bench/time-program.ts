@@ -5,7 +5,7 @@
 import type { Words } from '@fourtwelve/grader/client-process'
 import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
 import { dialectOf, getOrCreate } from '@fourtwelve/protocol'
-import { count, textWidth, UserError } from '@fourtwelve/text'
+import { count, joinWords, textWidth, UserError } from '@fourtwelve/text'
 import { isCompared, type Compared, type Samples } from '@fourtwelve/verdict'
 import { PROGRAM_CLIENT, PROGRAM_FORMAT } from '../../baselines/program-format.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -97,6 +97,7 @@ export async function benchProgram(
           ...(baseline?.findings ?? []),
           ...(unusable === undefined ? [] : [unusable]),
           ...listMissedLags(all),
+          ...listPollingRows(runs),
         ],
         remarks: all.flatMap(({ row, remark }) =>
           listFindings('ignored-error', 'warning', remark && `${labelRun(row, rows)}: ${remark}`),
@@ -165,6 +166,15 @@ interface Measurement {
    * that.
    */
   readonly hasMissedLag: boolean
+}
+
+/** Explains why the column `stale` leaves out the jobs that have polled until they saw their write. */
+function listPollingRows(runs: ReadonlyMap<ClusterRow, readonly CountedJob[]>): readonly Finding[] {
+  const names = [...runs].flatMap(([{ name }, jobs]) =>
+    jobs.some(({ hasReadStale, isStale }) => hasReadStale && !isStale) ? name : [],
+  )
+  const text = `Jobs of ${joinWords([...new Set(names)])} read a stale value, and repeated that read. They do not count as stale, but their times include the wait.`
+  return listFindings('repeated-stale-read', 'note', names.length === 0 ? null : text)
 }
 
 const describeRow = ({ name, served }: ClusterRow): ClusterFacts & { readonly name: string } => ({

@@ -70,7 +70,7 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
       ['retries a 412', '500ms', 'retries', 0, /PASS/],
       ['swallows a 412', '60s', 'swallows', 2, /exited with 0, although GET secret\/data\/app had ended with a 412/],
       ['reads a stale value', '60s', 'root writes', 3, /1 of 1 job went on after a stale read/],
-      ['polls until it sees its write', '500ms', 'root writes polls', 0, /PASS/],
+      ['polls until it sees its write', '3s', 'root writes polls', 0, /none read a stale value, and repeated[^]*PASS/],
     ] as const),
   )('--check of a program that %s', async ([, lag, words, code, said], context) => {
     const ended = await createProject(context).run(`--lags ${lag} --jobs 1 --check`, `${CLIENT} ${words}`)

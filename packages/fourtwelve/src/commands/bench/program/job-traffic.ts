@@ -15,6 +15,8 @@ export interface JobTraffic {
   readonly hasOnlyRead: boolean
   /** Whether the job has got a stale value or a 403 due to lag, and has not repeated that request right away. */
   readonly isStale: boolean
+  /** The job has got a stale value, whether or not it has repeated that read. */
+  readonly hasReadStale: boolean
   /** A request such as `GET secret/data/app` that a lagging node has rejected, and that the job gave up on, or null. */
   readonly abandoned: string | null
   /** Whether a request has got a stale value, or an error due to lag. */
@@ -78,6 +80,7 @@ export function createTrafficCounter(dialect: Dialect): TrafficCounter {
         walEntries,
         hasOnlyRead: writes + walEntries === 0,
         isStale: counts.stale > 0,
+        hasReadStale: stale > 0,
         abandoned: [...abandoned][0] ?? null,
         isAffected,
         hasMetLag: isAffected || forwardedForLag + unchecked > 0,
