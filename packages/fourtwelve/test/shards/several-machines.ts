@@ -83,8 +83,8 @@ export function githubMachines(command: string): Machines {
         expect(values).toHaveProperty([name])
         return values[name] ?? ''
       })
-    const [step, ...others] = steps.filter(({ run }) => run?.startsWith('npx') === true)
-    expect(others).toEqual([])
+    const [step, ...others] = steps.filter(({ run = '' }) => /^npx /m.test(run))
+    expect([step, others]).toEqual([expect.anything(), []])
     return {
       script: evaluate(step?.run ?? '').replaceAll('parts/', `${directory}/`),
       env: Object.fromEntries(Object.entries(step?.env ?? {}).map(([name, value]) => [name, evaluate(value)])),
