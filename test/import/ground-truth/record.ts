@@ -58,7 +58,8 @@ export async function recordWorkloads(workloads: ReadonlyMap<string, Workload>):
   const logs = cluster.nodes.map(({ folder }) => join(folder, 'audit.log'))
   const programs = Array.from(workloads.values(), (workload, at) => new Program(nameProgram(at), workload, cluster))
   for (const name of ['canary', ...programs.map((program) => program.name)]) await mountKv(cluster, name)
-  await Promise.all(programs.map((program) => program.prepare()))
+  // OpenBao enables one auth method at a time, and cancels a request that has waited too long for its turn.
+  for (const program of programs) await program.prepare()
   await waitForStandbys(cluster)
   cluster.node(DELAYED_NODE).delay(DELAY_MS)
   const probe = await eventually(() => measureLag(cluster))
