@@ -59,9 +59,11 @@ test('`probe` measures the lag of a cluster', async () => {
 })
 
 test('`bench` measures its four tables', async () => {
-  const out = await prepare()('bench')
+  const folder = createFolder('fourtwelve-defaults-')
+  await prepare({}, folder)('bench')
+  const tables = readFileSync(join(folder, 'fourtwelve-bench/forwarding.txt'), 'utf8')
   for (const title of ['Retry or forward?', 'Capacity:', 'One request:', 'Service against batch tokens:'])
-    expect(out).toContain(title)
+    expect(tables).toContain(title)
 })
 
 const GUIDE = readFileSync(new URL('../../../../docs/guides/benchmarks.md', import.meta.url), 'utf8')
