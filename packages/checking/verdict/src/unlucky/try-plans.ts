@@ -104,7 +104,11 @@ export function tryUnluckyJobs(
   const jobsOfSeed = Math.min(...file.clients.map(({ name }) => Math.max(1, countJobs(first, name))))
   const seeds = Math.min(RANDOM_MAX.seeds, Math.ceil(RANDOM_MAX.jobs / jobsOfSeed))
   const firstSeed = file.seed % (Number.MAX_SAFE_INTEGER - RANDOM_MAX.seeds)
-  const plans = Array.from({ length: seeds }, (_, nth) => createRandomPlan(file, firstSeed + nth, RANDOM_MAX.jobs))
+  // Jobs that share data keep starting until the last job of the first run has ended. If jobs take longer than the
+  // duration, the first run has no job that begins while another one sends its last requests.
+  const lasting =
+    isShared && first.lastJobEnd() > (file.duration ?? 0) ? { ...file, duration: first.lastJobEnd() } : file
+  const plans = Array.from({ length: seeds }, (_, nth) => createRandomPlan(lasting, firstSeed + nth, RANDOM_MAX.jobs))
   return { isComplete: forced.isComplete, harm: tryPlans(plans, search).harm, doubts }
 }
 

@@ -351,3 +351,21 @@ test('a `fuzz` without a scenario is UNKNOWN, and `merge` accepts its part', asy
   const merged = await command(['merge', 'a.json', 'b.json'], { files })
   expect([...parts, merged].map(({ code }) => code)).toEqual([0, 2, 0])
 })
+
+test.each([
+  ['secret/data/db', 3],
+  ['secret/data/other', 0],
+])('jobs that outlast the duration, and replace %s while later jobs read, give %i', async (path, code) => {
+  const result = await runJson(`
+lag: 3200ms
+duration: 4s
+network: { client: 5ms }
+topology: { standbys: 2 }
+given: { secrets: { secret/data/db: { by: nobody }, secret/data/other: { by: nobody } } }
+clients:
+  - { name: job, arrival: { rate: 1/s }, routing: random, flow: [
+      { get: secret/data/db },
+      { delete: ${path}, pause: 5s },
+      { put: ${path}, body: { data: { by: job } } } ] }`)
+  expect([result.code, result.counters.wrong_jobs]).toEqual([code, 0])
+})
