@@ -28,15 +28,16 @@ export const listInterruptions = (
 /**
  * Lists the schedules in which another client writes in the middle of a job of `reader`, and that can occur at any lag.
  * That is the case if the writer repeats its job independently of the reader, and the load balancer allows the route.
+ * The write comes earlier by `standbyLag`, so that a standby with that lag has just applied it.
  */
-export function listCoincidences(scenario: Scenario, reader: ClientLoad): readonly Schedule[] {
+export function listCoincidences(scenario: Scenario, reader: ClientLoad, standbyLag: number): readonly Schedule[] {
   const isIndependent = ({ scenario: own, shared }: Conflict): boolean => {
     const origin = findFirstWriter(shared.writer, own.clients)
     return own === scenario && !runsOnce(origin) && origin !== findFirstWriter(reader, own.clients)
   }
   return listConflicts(scenario, reader)
     .filter(isIndependent)
-    .flatMap((conflict) => listSchedules(conflict, reader))
+    .flatMap((conflict) => listSchedules(conflict, reader, standbyLag))
     .flatMap(({ schedule, isAllowed }) => (isAllowed ? schedule() : []))
 }
 
@@ -115,7 +116,7 @@ function listTests(conflict: Conflict, reader: ClientLoad, search: LimitSearch):
     const reach = lag > gap + 2 * findJobTime(scenario) ? 0 : lag
     return reach >= gap || reach + (await measureDelay(scenario, reader, lag, search)) > gap
   }
-  return listSchedules(conflict, reader).map(({ schedule, isAllowed }) => ({
+  return listSchedules(conflict, reader, 0).map(({ schedule, isAllowed }) => ({
     weakness: 'shared-data',
     schedule,
     countsOnlyFailures: true,
@@ -131,7 +132,11 @@ interface Interruption {
   readonly isAllowed: boolean
 }
 
-function listSchedules({ scenario, shared }: Conflict, reader: ClientLoad): readonly Interruption[] {
+function listSchedules(
+  { scenario, shared }: Conflict,
+  reader: ClientLoad,
+  standbyLag: number,
+): readonly Interruption[] {
   const { read } = shared
   const linked = listLinkedClients(scenario, [reader])
   const timings = listNamedStandbys(scenario).length > 0 ? [false, true] : [false]
@@ -151,7 +156,7 @@ function listSchedules({ scenario, shared }: Conflict, reader: ClientLoad): read
       const alone = routeFirstJob({ scenario, jobs: listJobs(scenario, linked) }, client, route)
       let schedule: Schedule | undefined
       return {
-        schedule: () => (schedule ??= interrupt(alone, reader, shared, awaitsStandby)),
+        schedule: () => (schedule ??= interrupt(alone, reader, shared, awaitsStandby, standbyLag)),
         isAllowed: allowed.includes(route),
       }
     })
@@ -164,13 +169,15 @@ const mayKeepJobsApart = ({ arrival, sessions }: ClientLoad): boolean =>
 /**
  * Adds the writer's job, timed so that its write is committed just before the read arrives. The lag starts at that
  * write. Unless the writer runs only once, an earlier job of it has created the data. With `awaitsStandby`, the read
- * waits as long again as the commit took, so that a standby without lag has the write, too.
+ * waits as long again as the commit took, so that a standby without lag has the write, too. The reader's job
+ * comes later by `standbyLag`.
  */
 function interrupt(
   alone: Schedule,
   reader: ClientLoad,
   { writer, write, read }: SharedRead,
   awaitsStandby: boolean,
+  standbyLag: number,
 ): Schedule {
   const { scenario } = alone
   const origin = findFirstWriter(writer, scenario.clients)
@@ -202,7 +209,7 @@ function interrupt(
   const renumber = (job: Job): Job => ({ ...job, nth: Number(isLinked && !(isOfSibling && job.client === origin)) })
   const jobs = [
     ...writing.map(renumber).map(aim(writer, write, writeAt, 0)),
-    ...alone.jobs.map(aim(reader, read, readAt, (awaitsStandby ? 2 : 1) * commitTime + 1)),
+    ...alone.jobs.map(aim(reader, read, readAt - standbyLag, (awaitsStandby ? 2 : 1) * commitTime + standbyLag + 1)),
   ]
   return { scenario, jobs: [...earlier, ...jobs.toSorted((a, b) => (a.startsAt ?? 0) - (b.startsAt ?? 0))], lagsFrom }
 }

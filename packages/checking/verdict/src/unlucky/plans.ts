@@ -12,6 +12,8 @@ import {
   keepsIndex,
   listCoincidences,
   listFixedPaths,
+  listNamedStandbys,
+  listStandbys,
   ON_ACTIVE,
   planControl,
   planSchedule,
@@ -19,9 +21,16 @@ import {
   removeLag,
   type Route,
 } from '@fourtwelve/comparison'
-import { micros, sumBy } from '@fourtwelve/protocol'
-import { constantLag, type LagModel, type LagPlan } from '@fourtwelve/runtime-contract'
-import { findHighestTried, listChain, measureLead, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { linkId, micros, nodeId, sumBy, type LinkId } from '@fourtwelve/protocol'
+import { constantLag, lagOfLink, type LagModel, type LagPlan } from '@fourtwelve/runtime-contract'
+import {
+  findHighestTried,
+  listChain,
+  listLagTrials,
+  measureLead,
+  type ClientLoad,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { countLongest, limitJobs, listQuickJobs } from './quick-jobs.ts'
 import { listAllRoutes, listDistinctStandbys, routeClient } from './routes.ts'
 
@@ -111,15 +120,41 @@ export function* listForcedPlans(file: Scenario, isShared: boolean): Generator<P
       }
 }
 
+interface StandbyLags {
+  readonly lag: LagPlan
+  /** The lag of the standby that is ahead of the others, or 0 if the write need not reach any standby. */
+  readonly fastest: number
+}
+
+/**
+ * Gives each standby that a request names its lowest lag in turn, if another standby can lag more. A job can then see a
+ * write on that standby, and miss it on the other. `highest` has the highest lag of each link.
+ */
+function listUnequalLags(file: Scenario, highest: LagPlan): readonly StandbyLags[] {
+  const lowest = listLagTrials(file).at(-1)?.links
+  return file.topology.flatMap(({ name, standbys }) => {
+    const listLinks = (numbers: readonly number[]): readonly LinkId[] =>
+      numbers.filter((number) => number <= standbys).map((number) => linkId(nodeId(0, name), nodeId(number, name)))
+    const findHighest = (link: LinkId): number => findHighestTried(lagOfLink(highest, link))
+    return listLinks(listNamedStandbys(file)).flatMap((link) => {
+      const fastest = lowest?.get(link) ?? findHighest(link)
+      const lag = { ...highest, links: [{ link, lag: constantLag(micros(fastest)) }, ...highest.links] }
+      const isAhead = listLinks(listStandbys(file)).some((other) => other !== link && findHighest(other) > fastest)
+      return isAhead ? { lag, fastest } : []
+    })
+  })
+}
+
 /** Lists the plans in which another client writes just before a job reads, as when it rotates a key. */
 export function* listCoincidentPlans(file: Scenario): Generator<Plan> {
   const [base] = fixDelays(prepare(file, null))
-  for (const reader of base.clients)
-    for (const schedule of listCoincidences(base, reader))
-      for (const standby of listDistinctStandbys(base)) {
-        const scenario = planSchedule({ ...schedule, standby, lagsFrom: 0, planLag: () => base.lag }, micros(0))
-        yield { scenario, createControl: () => planControl(scenario), standby, countsOnlyFailures: true }
-      }
+  for (const { lag, fastest } of [{ lag: base.lag, fastest: 0 }, ...listUnequalLags(file, base.lag)])
+    for (const reader of base.clients)
+      for (const schedule of listCoincidences(base, reader, fastest))
+        for (const standby of listDistinctStandbys(base)) {
+          const scenario = planSchedule({ ...schedule, standby, lagsFrom: 0, planLag: () => lag }, micros(0))
+          yield { scenario, createControl: () => planControl(scenario), standby, countsOnlyFailures: true }
+        }
 }
 
 const SELF_REVOCATION = 'auth/token/revoke-self'

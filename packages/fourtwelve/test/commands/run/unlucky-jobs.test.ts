@@ -369,3 +369,25 @@ clients:
       { put: ${path}, body: { data: { by: job } } } ] }`)
   expect([result.code, result.counters.wrong_jobs]).toEqual([code, 0])
 })
+
+test.each([
+  ['10ms..700ms', '0s', 3],
+  ['{ default: 700ms, links: { n0->n2: 300ms } }', '350ms', 3],
+  ['{ default: 700ms, links: { n0->n2: 300ms } }', '450ms', 0],
+  ['700ms', '0s', 0],
+])(
+  'at a lag of %s, a text that n2 encrypts with a rotated key, and n1 decrypts after %s, gives %i',
+  async (lag, pause, code) => {
+    const result = await runJson(`
+lag: ${lag}
+duration: 2s
+topology: { standbys: 2 }
+given: { requests: [{ put: sys/mounts/transit, body: { type: transit } }, { put: transit/keys/k }] }
+clients:
+  - { name: job, arrival: { rate: 1/s }, routing: round-robin, flow: [
+      { post: transit/encrypt/k, node: n2, body: { plaintext: aGk= }, save: { text: data.ciphertext } },
+      { post: transit/decrypt/k, pause: ${pause}, body: { ciphertext: '\${text}' } } ] }
+  - { name: rotator, arrival: { rate: 1/h }, routing: active-only, flow: [{ post: transit/keys/k/rotate }] }`)
+    expect([result.code, result.counters.wrong_jobs]).toEqual([code, 0])
+  },
+)
