@@ -28,7 +28,7 @@ export const listInterruptions = (
 /**
  * Lists the schedules in which another client writes in the middle of a job of `reader`, and that can occur at any lag.
  * That is the case if the writer repeats its job independently of the reader, and the load balancer allows the route.
- * The write comes earlier by `standbyLag`, so that a standby with that lag has just applied it.
+ * The reader's job comes later by `standbyLag`, so that a standby with that lag has just applied the write.
  */
 export function listCoincidences(scenario: Scenario, reader: ClientLoad, standbyLag: number): readonly Schedule[] {
   const isIndependent = ({ scenario: own, shared }: Conflict): boolean => {

@@ -2,7 +2,7 @@
  * Plans the runs in which a file's jobs have no luck with the load balancer, or with their waits between retries.
  *
  * Invariant: a plan chooses only among what the file leaves to chance, so its jobs could run the same way for real.
- * The only exception is a plan with `real`.
+ * The exceptions are the plans with `real` or `isExtended`.
  */
 
 import {
@@ -50,10 +50,18 @@ export interface Plan {
   readonly real?: readonly Plan[]
   /** Makes only failed jobs count as harm, because the plan adds a write that its jobs are allowed to miss. */
   readonly countsOnlyFailures?: true
+  /**
+   * Marks a plan whose jobs start for longer than the file states. Its harm counts only if the control has none,
+   * because such late jobs can also fail for an expired token, or for a step that cleans up.
+   */
+  readonly isExtended?: true
 }
 
 /** A spike of lag is tried with at most this many different start times within a job. */
 const SPIKE_STARTS_MAX = 4
+
+/** A file is extended only if the standbys apply its last write this many times its duration after the start. */
+const EXTENSION_MIN = 1.25
 
 /** Gives each link its highest lag. With `spikeStart`, the file's spikes begin at that time, and otherwise never. */
 function raiseLags({ default: usual, links }: LagPlan, spikeStart: number | null): LagPlan {
@@ -196,4 +204,24 @@ export function createRandomPlan(file: Scenario, seed: number, jobsMax: number):
   }))
   const scenario = { ...prepare(file, null), seed, clients }
   return { scenario, createControl: () => createControl(scenario), standby: null }
+}
+
+/**
+ * Lists random plans in which jobs keep starting until the standbys have applied the writes of the first run, whose
+ * last job ended at `lastJobEnd`. If the duration is much shorter than that, the first run has no job that starts late
+ * enough to read its last writes.
+ */
+export function listExtendedPlans(
+  file: Scenario,
+  lastJobEnd: number,
+  seeds: readonly number[],
+  jobsMax: number,
+): readonly Plan[] {
+  const { lag, duration } = file
+  const applied = lastJobEnd + Math.max(...[lag.default, ...lag.links.map((row) => row.lag)].map(findHighestTried))
+  if (applied <= EXTENSION_MIN * (duration ?? 0)) return []
+  const extend = (seed: number, times: number): Plan =>
+    createRandomPlan({ ...file, duration: micros(times * applied) }, seed, times * jobsMax)
+  // The control runs twice as long, so that a token cannot expire only for the jobs that lag has delayed.
+  return seeds.map((seed) => ({ ...extend(seed, 1), createControl: extend(seed, 2).createControl, isExtended: true }))
 }

@@ -20,7 +20,14 @@ import {
   type Threshold,
 } from '@fourtwelve/scenario'
 import { countLoadEvents, startRun, type Listeners, type OnProgress } from '@fourtwelve/scenario/simulated'
-import { createRandomPlan, listCoincidentPlans, listForcedPlans, sharesData, type Plan } from './plans.ts'
+import {
+  createRandomPlan,
+  listCoincidentPlans,
+  listExtendedPlans,
+  listForcedPlans,
+  sharesData,
+  type Plan,
+} from './plans.ts'
 
 export interface UnluckyJobs {
   /** Whether all routes were tried. The search ends early if its budget runs out, or a feature is not simulated. */
@@ -100,16 +107,18 @@ export function tryUnluckyJobs(
     routed.harm === null && routed.isComplete && isShared ? tryPlans(listCoincidentPlans(file), search) : routed
   if (forced.harm !== null || first === null) return { ...forced, doubts }
   const { factor, spare, spareIfShared } = RANDOM_EVENTS_MAX
-  search.eventsLeft = factor * firstEvents + (isShared ? spareIfShared : spare)
   const jobsOfSeed = Math.min(...file.clients.map(({ name }) => Math.max(1, countJobs(first, name))))
-  const seeds = Math.min(RANDOM_MAX.seeds, Math.ceil(RANDOM_MAX.jobs / jobsOfSeed))
   const firstSeed = file.seed % (Number.MAX_SAFE_INTEGER - RANDOM_MAX.seeds)
-  // Jobs that share data keep starting until the last job of the first run has ended. If jobs take longer than the
-  // duration, the first run has no job that begins while another one sends its last requests.
-  const lasting =
-    isShared && first.lastJobEnd() > (file.duration ?? 0) ? { ...file, duration: first.lastJobEnd() } : file
-  const plans = Array.from({ length: seeds }, (_, nth) => createRandomPlan(lasting, firstSeed + nth, RANDOM_MAX.jobs))
-  return { isComplete: forced.isComplete, harm: tryPlans(plans, search).harm, doubts }
+  const count = Math.min(RANDOM_MAX.seeds, Math.ceil(RANDOM_MAX.jobs / jobsOfSeed))
+  const seeds = Array.from({ length: count }, (_, nth) => firstSeed + nth)
+  const tryRandom = (plans: readonly Plan[]): UnluckyHarm | null => {
+    search.eventsLeft = factor * firstEvents + (isShared ? spareIfShared : spare)
+    return tryPlans(plans, search).harm
+  }
+  const harm =
+    tryRandom(seeds.map((seed) => createRandomPlan(file, seed, RANDOM_MAX.jobs))) ??
+    (isShared ? tryRandom(listExtendedPlans(file, first.lastJobEnd(), seeds, RANDOM_MAX.jobs)) : null)
+  return { isComplete: forced.isComplete, harm, doubts }
 }
 
 type Tried = Pick<UnluckyJobs, 'harm' | 'isComplete'>
@@ -161,11 +170,13 @@ function tryPlan(plan: Plan, search: Search): Tried {
   const doubted = listDoubted(search, measurements).filter((one) => search.doubts.every(({ limit }) => limit !== one))
   const suspects = listSuspects(scenario, measurements)
   if (plan.real !== undefined && doubted.length + suspects.length > 0) return tryPlans(plan.real, search)
-  search.doubts.push(...doubted.map((limit) => ({ limit, standby })))
+  if (plan.isExtended !== true) search.doubts.push(...doubted.map((limit) => ({ limit, standby })))
   if (suspects.length === 0) return { harm: null, isComplete }
   // The control (the same jobs without lag) may simulate twice as many events, so that it finishes at least the jobs
   // that the plan has finished.
   const control = simulate(plan.createControl(), search, 2 * eventsMax)
+  if (plan.isExtended === true && listSuspects(scenario, control.measurements).length > 0)
+    return { harm: null, isComplete }
   const confirmed = suspects.flatMap((suspect) => confirm(suspect, scenario, control.measurements) ?? [])
   const suspect = confirmed.find((one) => chooseJob(one, judged) !== undefined)
   const job = suspect && chooseJob(suspect, judged)

@@ -391,3 +391,30 @@ clients:
     expect([result.code, result.counters.wrong_jobs]).toEqual([code, 0])
   },
 )
+
+test('further jobs start until a standby has applied a late deletion', async () => {
+  const result = await runJson(`
+lag: 2500ms
+duration: 4s
+given: { secrets: { secret/data/db: { by: nobody } } }
+clients:
+  - { name: app, arrival: { rate: 1/s }, routing: random, flow: [{ get: secret/data/db }] }
+  - { name: admin, arrival: { rate: 1/min }, routing: active-only, flow: [
+      { delete: secret/data/db, pause: 5200ms },
+      { put: secret/data/db, pause: 500ms, body: { data: { by: admin } } } ] }`)
+  expect([result.code, result.counters.wrong_jobs]).toEqual([3, 0])
+})
+
+test.each(['12s', '14s', '15s'])('a token that expires after %s fails no further job', async (ttl) => {
+  const result = await runJson(`
+lag: 500ms
+duration: 4s
+given:
+  policies: { app: 'path "secret/*" { capabilities = ["create", "read", "update"] }' }
+  requests: [{ post: auth/token/create, body: { policies: [app], ttl: ${ttl} }, save: { app: auth.client_token } }]
+clients:
+  - { name: app, arrival: { rate: 5/s }, routing: random, flow: [
+      { put: secret/data/db, token: app, body: { data: { by: app } } },
+      { get: secret/data/db, token: app, pause: 5s } ] }`)
+  expect([result.code, result.counters.wrong_jobs]).toEqual([0, 0])
+})
