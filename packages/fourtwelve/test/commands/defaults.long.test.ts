@@ -62,7 +62,7 @@ test('`bench` measures its four tables', async () => {
   const folder = createFolder('fourtwelve-defaults-')
   await prepare({}, folder)('bench')
   const tables = readFileSync(join(folder, 'fourtwelve-bench/forwarding.txt'), 'utf8')
-  for (const title of ['Retry or forward?', 'Capacity:', 'One request:', 'Service against batch tokens:'])
+  for (const title of ['The first read', 'Capacity:', 'One request:', 'Service against batch tokens:'])
     expect(tables).toContain(title)
 })
 
