@@ -31,7 +31,7 @@ import {
   type ClientLoad,
   type Scenario,
 } from '@fourtwelve/scenario'
-import { countLongest, limitJobs, listQuickJobs } from './quick-jobs.ts'
+import { countLongest, findHighestLag, limitJobs, listQuickJobs } from './quick-jobs.ts'
 import { listAllRoutes, listDistinctStandbys, routeClient } from './routes.ts'
 
 export interface Plan {
@@ -51,7 +51,7 @@ export interface Plan {
   /** Makes only failed jobs count as harm, because the plan adds a write that its jobs are allowed to miss. */
   readonly countsOnlyFailures?: true
   /**
-   * Marks a plan whose jobs start for longer than the file states. Its harm counts only if the control has none,
+   * Marks a plan that starts jobs after the file's `duration`. Its harm counts only if the control has none,
    * because such late jobs can also fail for an expired token, or for a step that cleans up.
    */
   readonly isExtended?: true
@@ -60,7 +60,10 @@ export interface Plan {
 /** A spike of lag is tried with at most this many different start times within a job. */
 const SPIKE_STARTS_MAX = 4
 
-/** A file is extended only if the standbys apply its last write this many times its duration after the start. */
+/**
+ * Jobs are started beyond a file's `duration` only if its last write reaches the standbys later than this multiple of
+ * that duration, such as after 5 s for a `duration` of 4 s. Otherwise, the file's own jobs overlap enough.
+ */
 const EXTENSION_MIN = 1.25
 
 /** Gives each link its highest lag. With `spikeStart`, the file's spikes begin at that time, and otherwise never. */
@@ -218,10 +221,11 @@ export function listExtendedPlans(
   jobsMax: number,
 ): readonly Plan[] {
   const { lag, duration } = file
-  const applied = lastJobEnd + Math.max(...[lag.default, ...lag.links.map((row) => row.lag)].map(findHighestTried))
+  const applied = lastJobEnd + findHighestLag(lag)
   if (applied <= EXTENSION_MIN * (duration ?? 0)) return []
   const extend = (seed: number, times: number): Plan =>
     createRandomPlan({ ...file, duration: micros(times * applied) }, seed, times * jobsMax)
-  // The control runs twice as long, so that a token cannot expire only for the jobs that lag has delayed.
+  // The control (the same jobs without lag) runs twice as long, because lag makes jobs end later. A token that expires
+  // just before those jobs end then also fails the control, so that its expiry is not blamed on the lag.
   return seeds.map((seed) => ({ ...extend(seed, 1), createControl: extend(seed, 2).createControl, isExtended: true }))
 }

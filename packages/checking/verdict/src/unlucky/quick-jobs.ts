@@ -48,6 +48,10 @@ export function listQuickJobs(file: Scenario): readonly QuickJobs[] {
   })
 }
 
+/** Returns the highest lag that the repeats try on any link, without spikes. */
+export const findHighestLag = (lag: Scenario['lag']): number =>
+  Math.max(...[lag.default, ...lag.links.map((row) => row.lag)].map(findHighestTried))
+
 export const countLongest = (lists: readonly (readonly unknown[])[]): number =>
   Math.max(...lists.map(({ length }) => length))
 
@@ -63,7 +67,7 @@ export const limitJobs = (client: ClientLoad, jobsMax: number): ClientLoad => ({
  */
 function keepFirstAndLater({ lag, duration }: Scenario, client: ClientLoad): ClientLoad {
   const { arrival, flow, flowsMax, sessions } = client
-  const highest = Math.max(...[lag.default, ...lag.links.map((row) => row.lag)].map(findHighestTried))
+  const highest = findHighestLag(lag)
   const settled = Math.min(2 * highest + sumBy(flow, ({ pause }) => pause) + JOB_TIME, (duration ?? 0) - 1)
   if (arrival.kind === 'closed') {
     const think = micros(Math.max(arrival.think, Math.floor(settled / 2)))
