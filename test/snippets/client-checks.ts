@@ -7,8 +7,8 @@
  */
 
 import { CLIENT_PRESETS, decide, listWaits, type ClientPreset, type Wait } from '@fourtwelve/client'
-import { micros } from '@fourtwelve/protocol'
-import { parseScenario, withRetry } from '@fourtwelve/scenario'
+import { DIALECTS, micros } from '@fourtwelve/protocol'
+import { parseScenario, resolvePolicy } from '@fourtwelve/scenario'
 import type { TestCluster } from 'fourtwelve'
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
@@ -140,7 +140,7 @@ export function checkClient(
 export async function expectOwnRetry(preset: ClientPreset, retry: string, command: readonly string[]) {
   const file = `duration: 1s\nclients: [{ name: app, arrival: once, retry: ${retry}, flow: [get: a] }]`
   const [client] = parseScenario(file, { file: 'a.yaml' }).scenario.clients
-  const limits = listWaits(withRetry(CLIENT_PRESETS[preset], client.retry).retry)
+  const limits = listWaits(resolvePolicy({ ...client, mitigation: preset }, DIALECTS.vault).retry)
   let received = 0
   const server = createServer((_, response) =>
     response

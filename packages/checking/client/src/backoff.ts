@@ -1,21 +1,26 @@
 /** Computes the waits between retries from a client's formula. */
 
 import { micros, type Micros } from '@fourtwelve/protocol'
-import type { RetryPolicy, Wait } from './client-policy.ts'
+import type { Backoff, RetryPolicy, Wait } from './client-policy.ts'
 
 const NO_JITTER = { min: 1, max: 1 }
 
+/** Waits without a cap stop growing at about a year, so that the sum of a client's waits is still a valid time. */
+const WAIT_MAX = 2 ** 45
+
 /** Returns the wait before the retry with this number, counted from 1. `unit` is a random number from 0 to 1. */
-export function computeWait(retry: Exclude<RetryPolicy, { kind: 'none' }>, number: number, unit: number): Micros {
+export function computeWait(retry: Backoff, number: number, unit: number): Micros {
   switch (retry.kind) {
     case 'linear-jitter': {
       const spread = Math.max(0, retry.maxWait - retry.minWait)
-      return micros(Math.min(number * (retry.minWait + unit * spread), retry.waitLimit ?? Number.MAX_SAFE_INTEGER))
+      return micros(Math.min(number * (retry.minWait + unit * spread), retry.waitLimit ?? WAIT_MAX))
     }
+    case 'listed':
+      return retry.waits[Math.min(number, retry.waits.length) - 1] ?? micros(0)
     case 'exponential': {
       const { base, factor, cap, skipsFirstWait = false, jitter = NO_JITTER } = retry
       if (skipsFirstWait && number === 1) return micros(0)
-      const full = Math.min(base * factor ** (number - 1), cap ?? Infinity)
+      const full = Math.min(base * factor ** (number - 1), cap ?? WAIT_MAX)
       const [min, max] = [Math.max(base, full * jitter.min), Math.max(base, full * jitter.max)]
       return micros(min + unit * (max - min))
     }

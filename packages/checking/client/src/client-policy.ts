@@ -37,29 +37,38 @@ export interface ClientPolicy {
 /** A timeout of 0 means no limit, because the Go client sets a deadline only if `Timeout > 0`. */
 export const NO_TIMEOUT: Micros = micros(0)
 
-export type RetryPolicy =
-  | { readonly kind: 'none' }
-  /**
-   * The n-th wait is n times a random time between `minWait` and `maxWait`, as in go-retryablehttp's
-   * LinearJitterBackoff.
-   */
-  | (RetriedErrors & {
-      readonly kind: 'linear-jitter'
-      /** The maximum number of retries, so 2 means three attempts. */
-      readonly max: number
-      readonly minWait: Micros
-      /** If `maxWait` is below `minWait`, every wait is a multiple of `minWait`, as in go-retryablehttp. */
-      readonly maxWait: Micros
-      /** A longer wait is shortened to this time. go-retryablehttp's LinearJitterBackoff has no such limit. */
-      readonly waitLimit?: Micros
-    })
-  | (RetriedErrors & ExponentialBackoff)
+export type RetryPolicy = { readonly kind: 'none' } | Retries
+
+export type Retries = RetriedErrors & Backoff
+
+/** How long a client waits before each retry. */
+export type Backoff = (LinearBackoff | ExponentialBackoff | ListedBackoff) & {
+  /** If this rule is omitted, the client ignores the header Retry-After. */
+  readonly retryAfter?: RetryAfterRule
+}
+
+/**
+ * The n-th wait is n times a random time between `minWait` and `maxWait`, as in go-retryablehttp's
+ * LinearJitterBackoff.
+ */
+interface LinearBackoff {
+  readonly kind: 'linear-jitter'
+  readonly minWait: Micros
+  /** If `maxWait` is below `minWait`, every wait is a multiple of `minWait`, as in go-retryablehttp. */
+  readonly maxWait: Micros
+  /** A longer wait is shortened to this time. go-retryablehttp's LinearJitterBackoff has no such limit. */
+  readonly waitLimit?: Micros
+}
+
+/** The n-th wait is the n-th of `waits`. Further retries repeat the last wait. */
+interface ListedBackoff {
+  readonly kind: 'listed'
+  readonly waits: readonly Micros[]
+}
 
 /** The n-th wait is `base` times `factor` to the power of n - 1, but at most `cap`, and at least `base`. */
 interface ExponentialBackoff {
   readonly kind: 'exponential'
-  /** The maximum number of retries. */
-  readonly max: number
   readonly base: Micros
   readonly factor: number
   readonly cap: Micros | null
@@ -70,18 +79,19 @@ interface ExponentialBackoff {
 }
 
 interface RetriedErrors {
+  /** The maximum number of retries, so 2 means three attempts. */
+  readonly max: number
   /** Statuses to retry after, in addition to server errors. `lost` is an attempt without a response. */
   readonly statuses: readonly (number | 'lost')[]
   /** Retry after 429, after 500 and above except 501, and without a response: the default of go-retryablehttp. */
   readonly retryServerErrors: boolean
-  /** If this rule is omitted, the client ignores the header Retry-After. */
-  readonly retryAfter?: RetryAfterRule
+  /** Further statuses to retry after if the response has the header Retry-After. */
+  readonly statusesIfAsked?: readonly (number | 'lost')[]
 }
 
 /**
  * What a client does with Retry-After (docs/reference/clients.md#retry-after). `go`: after a 429 or a 503, it waits
- * that long. `urllib3`: it waits that long before any retry, unless that is 0, and also retries a 413, 429 or 503 that
- * has it.
+ * that long. `urllib3`: it waits that long before any retry, unless that is 0.
  */
 type RetryAfterRule = 'go' | 'urllib3'
 

@@ -72,7 +72,7 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
   const isRetried =
     retry.statuses.includes(status) ||
     (retry.retryServerErrors && isServerError(status)) ||
-    (retry.retryAfter === 'urllib3' && asked !== null && (isThrottled || status === 413))
+    (asked !== null && retry.statusesIfAsked?.includes(status) === true)
   const own = isRetried && number <= retry.max ? computeWait(retry, number, unit) : null
   if (own === null || asked === null) return own
   const obeys = retry.retryAfter === 'go' ? isThrottled : retry.retryAfter === 'urllib3' && asked > 0

@@ -1,7 +1,7 @@
 /** Defines the retry policies of the libraries whose waits double or stay the same. */
 
 import { milliseconds, seconds, type Micros } from '@fourtwelve/protocol'
-import type { ClientPolicy, RetryPolicy } from './client-policy.ts'
+import type { ClientPolicy, Retries, RetryPolicy } from './client-policy.ts'
 
 type ExponentialRetry = Extract<RetryPolicy, { kind: 'exponential' }>
 
@@ -29,7 +29,7 @@ export const retryLikeUrllib3 = (
  * Returns the retry policy of vault-ruby's `with_retries`. The upper bound of a wait starts at 50 ms and doubles up to
  * 2 s. Each wait is random, between half of that bound and the bound, and at least 50 ms.
  */
-export const retryLikeRuby = (attempts: number): RetryPolicy => ({
+export const retryLikeRuby = (attempts: number): Retries => ({
   ...retryWithDoubling(attempts, milliseconds(50), seconds(2)),
   jitter: { min: 0.5, max: 1 },
 })
@@ -46,7 +46,7 @@ export const FAST_RETRY: RetryPolicy = retryWithDoubling(40, milliseconds(50), s
  * the retries that both 6.2.1 and 7.0.0 make for every call (docs/reference/clients.md#java-retries). The driver
  * follows no redirect.
  */
-export const JAVA_RETRIES: Pick<ClientPolicy, 'retry' | 'followRedirects'> = {
+export const JAVA_RETRIES: Pick<ClientPolicy, 'followRedirects'> & { readonly retry: Retries } = {
   retry: {
     kind: 'exponential',
     statuses: [412, 500, 501, 502, 503, 504, 'lost'],

@@ -63,7 +63,8 @@ export { ROOT_WRITE } from './model/request-template.ts'
 export { setsLag, type Setting } from './parse/set-value.ts'
 export { type ReadText, type Trace, type TraceSource } from './schema/context.ts'
 export { closestMatch } from './problems/closest-match.ts'
-export { MITIGATIONS, RETRIES_MAX } from './schema/clients.ts'
+export { MITIGATIONS } from './schema/clients.ts'
+export { RETRIES_MAX } from './schema/retry.ts'
 export type { NodeWork } from './evaluate/flow-steps.ts'
 export { CORES_MAX, keepOpenParts } from './schema/situation.ts'
 export { Latencies } from './evaluate/latencies.ts'
@@ -133,7 +134,7 @@ export {
 export { applyStatedSituation, findOwner, getWrittenName } from './model/situation.ts'
 export { isBuiltFrom, type Exchange } from './evaluate/judge-read.ts'
 export { listNamespaces } from './model/namespaces.ts'
-export { statesRetry, withRetry } from './model/retry-override.ts'
+export { countStatedRetries, NO_RETRY_OVERRIDE, resolvePolicy, statesRetry } from './model/retry-override.ts'
 export { OPENBAO_SWITCHES } from './schema/dialect-settings.ts'
 export {
   findAwaited,

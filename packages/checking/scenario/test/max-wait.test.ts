@@ -1,6 +1,6 @@
-import { CLIENT_PRESETS, decide, type ClientPolicy } from '@fourtwelve/client'
-import { micros, milliseconds, seconds } from '@fourtwelve/protocol'
-import { withRetry } from '@fourtwelve/scenario'
+import { decide, type ClientPolicy } from '@fourtwelve/client'
+import { DIALECTS, micros, milliseconds, seconds } from '@fourtwelve/protocol'
+import { MITIGATIONS, resolvePolicy } from '@fourtwelve/scenario'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { goodScenario } from './read-valid-file.ts'
@@ -17,7 +17,7 @@ function listWaits(policy: ClientPolicy, unit: number): number[] {
 
 function readPolicy(keys: string): ClientPolicy {
   const [client] = goodScenario(`duration: 1s\nclients: [{ name: c, arrival: once, flow: [get: a], ${keys} }]`).clients
-  return withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
+  return resolvePolicy(client, DIALECTS.vault)
 }
 
 test('no preset waits longer than `max_wait`, whatever `max` and `min` say', () => {
@@ -25,7 +25,9 @@ test('no preset waits longer than `max_wait`, whatever `max` and `min` say', () 
   const retry = fc.record({ max: fc.option(fc.nat(12)), min: fc.option(time), maxWait: time })
   fc.assert(
     fc.property(retry, fc.constantFrom(0, 0.5, 0.999), (override, unit) => {
-      const waits = Object.values(CLIENT_PRESETS).flatMap((preset) => listWaits(withRetry(preset, override), unit))
+      const waits = MITIGATIONS.flatMap((preset) =>
+        listWaits(resolvePolicy({ mitigation: preset, retry: override }, DIALECTS.vault), unit),
+      )
       expect(Math.max(...waits)).toBeLessThanOrEqual(override.maxWait)
     }),
   )
@@ -35,8 +37,8 @@ test('no preset waits less than `min`', () => {
   const retry = fc.record({ max: fc.option(fc.nat(100)), min: fc.nat(5000).map(milliseconds) })
   fc.assert(
     fc.property(retry, ({ max, min }) => {
-      const waits = Object.values(CLIENT_PRESETS).flatMap((preset) =>
-        listWaits(withRetry(preset, { max, min, maxWait: null }), 0),
+      const waits = MITIGATIONS.flatMap((preset) =>
+        listWaits(resolvePolicy({ mitigation: preset, retry: { max, min, maxWait: null } }, DIALECTS.vault), 0),
       )
       expect(Math.min(...waits)).toBeGreaterThanOrEqual(min)
     }),
@@ -45,7 +47,28 @@ test('no preset waits less than `min`', () => {
 
 test.each([
   ['retry: { max: 3, min: 100ms, max_wait: 100ms }', [100, 100, 100]],
-  ['retry: { max: 4, min: 100ms, max_wait: 250ms }', [100, 200, 250, 250]],
+  ['retry: { max: 4, min: 100ms, max_wait: 250ms }', [100, 100, 100, 100]],
+  ['retry: { max: 3 }', [1000, 2000, 3000]],
+  ['retry: { max: 3, max_wait: 1500ms }', [1000, 1500, 1500]],
+  ['retry: { min: 50ms }', []],
+  ['retry: { waits: [50ms, 200ms, 100ms] }', [50, 200, 100]],
+  ['retry: { waits: [50ms, 200ms, 100ms], max: 2 }', [50, 200]],
+  ['retry: { waits: [50ms, 200ms], max: 4 }', [50, 200, 200, 200]],
+  ['retry: { waits: [50ms, 200ms], max_wait: 80ms }', [50, 80]],
+  ['retry: { max: 4, min: 10ms, factor: 3 }', [10, 30, 90, 270]],
+  ['retry: { max: 4, min: 10ms, factor: 3, max_wait: 100ms }', [10, 30, 90, 100]],
+  ['retry: { max: 3, factor: 1.5 }', [1000, 1500, 2250]],
+  ['client: hvac, retry: { max: 4, min: 50ms }', [50, 100, 200, 400]],
+  ['client: hvac, retry: { max: 3 }', [0, 200, 400]],
+  ['client: hvac, retry: { max: 3, factor: 3 }', [100, 300, 900]],
+  ['client: ansible, retry: { max: 3 }', [0, 600, 1200]],
+  ['client: ruby, retry: { max: 4 }', [50, 50, 100, 200]],
+  ['client: java, retry: { max: 2 }', [1000, 1000]],
+  ['client: cli, retry: { max: 2, min: 100ms }', [100, 200]],
+  ['client: curl, retry: { max: 2, min: 100ms }', [100, 100]],
+  ['client: hvac, mitigation: java-retry, retry: { max: 2 }', [1000, 1000]],
+  ['mitigation: go, retry: { waits: [5ms, 6ms, 7ms] }', [5, 6, 7]],
+  ['mitigation: fast-retry, retry: { max: 4, factor: 4 }', [50, 200, 800, 3200]],
   ['mitigation: go, retry: { max_wait: 300ms }', [300, 300]],
   ['mitigation: java-retry, retry: { max: 2, min: 2s, max_wait: 300ms }', [300, 300]],
   ['mitigation: go, retry: { max: 3 }', [1000, 2000, 3000]],

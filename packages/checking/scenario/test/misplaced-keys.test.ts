@@ -24,7 +24,7 @@ describe('a key that belongs elsewhere', () => {
     ['config: { switches: {} }', 'move "switches" to `server.switches`'],
     ['x-defaults: &defaults {}', 'put each anchor (&name) where its value is first used'],
     [withClient('rate: 5/s'), 'move it to `clients.0.arrival.rate`'],
-    [withClient('retry: { wait: 30ms }'), 'use max, min, max_wait'],
+    [withClient('retry: { zzz: 30ms }'), 'use waits, max, min, factor, max_wait, on'],
     [withClient('expect: 200'), 'move it to `clients.0.flow.N.expect`'],
     [withClient('expect: { thresholds: {} }'), 'move it to the top level'],
     [withClient('', 'mitigation: go'), 'move it to `clients.0.mitigation`'],

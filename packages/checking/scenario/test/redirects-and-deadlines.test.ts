@@ -3,7 +3,6 @@ import { micros, seconds, type Micros } from '@fourtwelve/protocol'
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { createDeadlines } from '../dist/requests/deadlines.js'
-import { withRetry } from '../dist/model/retry-override.js'
 import { failures, simulateText, type SimulatedText } from './simulate-text.ts'
 
 const countsOf = ({ run }: SimulatedText): ReturnType<SimulatedText['run']['measurements']['counts']> =>
@@ -201,28 +200,5 @@ describe('createDeadlines', () => {
         expect(timers).toEqual([])
       }),
     )
-  })
-})
-
-describe('`retry` in a file', () => {
-  const { none, go } = CLIENT_PRESETS
-
-  test('lets a client without retries retry on 412 if it has `max`', () => {
-    const waits = { min: seconds(5), maxWait: seconds(6) }
-    expect(withRetry(none, { max: null, ...waits })).toBe(none)
-    expect(withRetry(none, { max: 3, ...waits }).retry).toEqual({
-      kind: 'linear-jitter',
-      retryAfter: 'go',
-      statuses: [412],
-      retryServerErrors: false,
-      max: 3,
-      minWait: seconds(5),
-      maxWait: seconds(6),
-      waitLimit: seconds(6),
-    })
-  })
-
-  test('keeps the other values of the Go client', () => {
-    expect(withRetry(go, { max: 5, min: null, maxWait: null })).toEqual({ ...go, retry: { ...go.retry, max: 5 } })
   })
 })

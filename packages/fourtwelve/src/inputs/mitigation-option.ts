@@ -9,9 +9,10 @@ import {
   tryMitigation,
   type Mitigation,
 } from '@fourtwelve/comparison'
-import { getWrittenName, statesRetry, withRetry, type Scenario } from '@fourtwelve/scenario'
+import { countStatedRetries, getWrittenName, statesRetry, resolvePolicy, type Scenario } from '@fourtwelve/scenario'
 import { count, joinWords, UserError } from '@fourtwelve/text'
-import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { listWaits } from '@fourtwelve/client'
+import { dialectOf } from '@fourtwelve/protocol'
 import { listFindings, type Finding } from '@fourtwelve/checker'
 
 export function readMitigation(name: string): Mitigation {
@@ -62,16 +63,14 @@ function listReplacedRetries(mitigation: Mitigation, scenario: Scenario): readon
  * whereas in a file it means no retries.
  */
 function listKeptRetries(scenario: Scenario): readonly string[] {
-  const retrying = scenario.clients.filter((client) => {
-    const { retry } = withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
-    return retry.kind !== 'none' && client.retry.max !== 0
-  })
+  const dialect = dialectOf(scenario.server)
+  const retrying = scenario.clients.filter((client) => listWaits(resolvePolicy(client, dialect).retry).length > 0)
   if (retrying.length === 0) return []
   // A top-level `client` would replace the preset `none`, and a client's own `retry` would add to it.
   const hasPrograms = getSituation(scenario).programs.length > 0
   const flags = retrying.map(
     (client) =>
-      `--set clients.${getWrittenName(client)}.${hasPrograms || client.retry.max !== null ? 'retry.max=0' : 'mitigation=none'}`,
+      `--set clients.${getWrittenName(client)}.${hasPrograms || countStatedRetries(client.retry) !== null ? 'retry.max=0' : 'mitigation=none'}`,
   )
   const names = joinWords([...new Set(retrying.map(getWrittenName))])
   return [

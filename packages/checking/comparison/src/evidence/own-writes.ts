@@ -2,7 +2,7 @@
 
 import { CLIENT_PRESETS, decide, policyFor } from '@fourtwelve/client'
 import { dialectOf, micros } from '@fourtwelve/protocol'
-import { withRetry, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { resolvePolicy, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import { isWithinWorstLag } from '../workloads/logged-harm.ts'
 import type { Workload } from '../workloads/workload.ts'
@@ -42,9 +42,9 @@ function findTolerance(client: ClientLoad, scenario: Scenario): number {
 }
 
 /** Returns the shortest time for which a client retries while a standby lacks its index. */
-function addShortestWaits({ mitigation, retry }: ClientLoad, { server }: Scenario): number {
+function addShortestWaits(client: ClientLoad, { server }: Scenario): number {
   const dialect = dialectOf(server)
-  const policy = policyFor(withRetry(CLIENT_PRESETS[mitigation], retry, dialect), {
+  const policy = policyFor(resolvePolicy(client, dialect), {
     method: 'POST',
     index: ['own write'],
   })

@@ -1,9 +1,9 @@
 /** Defines the rules that make a lag limit unknown, one for each key that `keys.ts` marks as doubted. */
 
-import { CLIENT_PRESETS, listWaits } from '@fourtwelve/client'
-import { micros, sumBy } from '@fourtwelve/protocol'
+import { listWaits } from '@fourtwelve/client'
+import { dialectOf, micros, sumBy } from '@fourtwelve/protocol'
 import { hasUpperEnd, type Distribution, type FaultName } from '@fourtwelve/runtime-contract'
-import { withRetry, type ClientLoad, type FaultRow, type Scenario } from '@fourtwelve/scenario'
+import { resolvePolicy, type ClientLoad, type FaultRow, type Scenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { findJobTime } from './arrivals.ts'
 import { findSharedReads, listFixedPaths } from './dependencies.ts'
@@ -76,7 +76,9 @@ export const REPEATS: KeyRule = {
       const others = listOutages({ ...scenario, faults: scenario.faults.filter((other) => other !== row) })
       // The interval between two faults is at least half of `every`.
       const gap = row.every / 2 - (row.for?.max ?? 0)
-      return others.length > 0 || exposed.some((client) => gap < findJobTime(scenario) + sumRetryWaits(client))
+      return (
+        others.length > 0 || exposed.some((client) => gap < findJobTime(scenario) + sumRetryWaits(client, scenario))
+      )
     })
   },
 }
@@ -130,8 +132,8 @@ export const doubtFault = (kind: FaultName, use: string): KeyRule => ({
   applies: ({ scenario }) => listFaults(scenario).some((fault) => fault.kind === kind),
 })
 
-const sumRetryWaits = ({ mitigation, retry }: ClientLoad): number =>
-  sumBy(listWaits(withRetry(CLIENT_PRESETS[mitigation], retry).retry), ({ max }) => max)
+const sumRetryWaits = (client: ClientLoad, { server }: Scenario): number =>
+  sumBy(listWaits(resolvePolicy(client, dialectOf(server)).retry), ({ max }) => max)
 
 /** Returns whether a job can fail because it is slow. A slow network is tested, but not the tail of its delays. */
 const dependsOnTime = (scenario: Scenario, { dist }: Distribution): boolean =>

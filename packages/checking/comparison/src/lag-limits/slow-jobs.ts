@@ -3,10 +3,10 @@
  * its token, or the time until the next job.
  */
 
-import { CLIENT_PRESETS, listWaits } from '@fourtwelve/client'
-import { linkId, micros, milliseconds, nodeId, sumBy, type Micros } from '@fourtwelve/protocol'
+import { listWaits } from '@fourtwelve/client'
+import { dialectOf, linkId, micros, milliseconds, nodeId, sumBy, type Micros } from '@fourtwelve/protocol'
 import { constantLag, type LagPlan } from '@fourtwelve/runtime-contract'
-import { withRetry, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { resolvePolicy, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findGap } from './arrivals.ts'
 import { listSteps } from './dependencies.ts'
 import type { ScheduleTest } from './limit-test.ts'
@@ -72,7 +72,7 @@ function listDoubleWaits(scenario: Scenario, client: ClientLoad): readonly Chang
 
 /** Times the retries so that one comes just before the standby has caught up, and the next as late as it can. */
 function retryLate(schedule: Schedule, client: ClientLoad, lag: Micros): Schedule {
-  const waits = listWaits(withRetry(CLIENT_PRESETS[client.mitigation], client.retry).retry)
+  const waits = listWaits(resolvePolicy(client, dialectOf(schedule.scenario.server)).retry)
   if (waits.every(({ min, max }) => min === max)) return schedule
   const trace = traceSchedule(schedule, lag)
   const chooseJitters = (job: Job, at: number): readonly number[] => {

@@ -1,8 +1,7 @@
 /** Finds the oldest version of the servers for which a result is valid. */
 
-import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { dialectOf } from '@fourtwelve/protocol'
-import { withRetry, type ClientLoad, type Feature } from '@fourtwelve/scenario'
+import { resolvePolicy, type ClientLoad, type Feature } from '@fourtwelve/scenario'
 import type { JobStep } from '../measuring/job-steps.ts'
 import { applyStepDown } from '../workloads/kept-connections.ts'
 import { applyMitigation, listNeeds, type Mitigation } from './mitigation.ts'
@@ -27,7 +26,7 @@ function findUsedFeature(client: ClientLoad, steps: readonly JobStep[], workload
   const { server } = workload
   const withoutHeaders = { ...server, listener: { ...server.listener, consistency_missing_header_forward: false } }
   if (!readsOnStandbys({ ...client, mitigation: 'none' }, { ...workload, server: withoutHeaders })) return null
-  const { index, retry } = withRetry(CLIENT_PRESETS[client.mitigation], client.retry)
+  const { index, retry } = resolvePolicy(client, dialectOf(server))
   const sendsHeaders = index.kind === 'remember' || client.flow.some((one) => one.index.length > 0 || one.forward)
   if (sendsHeaders || !readsOnStandbys(client, workload)) return 'index'
   const hasNewToken =

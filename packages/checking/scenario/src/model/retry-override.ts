@@ -1,41 +1,76 @@
-/** Puts the values of a client's `retry` into the formula of its preset. */
+/** Combines the preset, the program and the `retry` of a client or a step into its policy. */
 
-import { CLIENT_PRESETS, type ClientPolicy, type RetryPolicy } from '@fourtwelve/client'
-import { DIALECTS, micros, type Dialect } from '@fourtwelve/protocol'
+import {
+  computeWait,
+  findPolicy,
+  GO_RETRY,
+  PROGRAMS,
+  type Backoff,
+  type ClientPolicy,
+  type ClientPreset,
+  type ProgramName,
+  type Retries,
+} from '@fourtwelve/client'
+import { micros, type Dialect, type Micros } from '@fourtwelve/protocol'
 import type { RetryOverride } from './scenario.ts'
 
-type LinearRetry = Extract<RetryPolicy, { readonly kind: 'linear-jitter' }>
-type ExponentialRetry = Extract<RetryPolicy, { readonly kind: 'exponential' }>
+/** A client or a step. For a request that has its own `retry`, pass that in place of its client's. */
+export interface Sender {
+  readonly mitigation: ClientPreset
+  readonly program?: ProgramName | undefined
+  readonly retry?: RetryOverride | undefined
+}
 
-export const statesRetry = ({ max, min, maxWait }: RetryOverride): boolean =>
-  max !== null || min !== null || maxWait !== null
+export const NO_RETRY_OVERRIDE: RetryOverride = { max: null, min: null, maxWait: null }
 
-/**
- * Applies a client's `retry` overrides to its preset. Without `max`, a preset that never retries stays as it is. No
- * wait exceeds `maxWait`, even if `min` does.
- */
-export function withRetry(
-  policy: ClientPolicy,
-  override: RetryOverride,
-  dialect: Dialect = DIALECTS.vault,
+export const statesRetry = (retry: RetryOverride): boolean => Object.values(retry).some((value) => value !== null)
+
+/** Returns the number of retries that `max` or `waits` states, or null if the preset decides. */
+export const countStatedRetries = ({ max, waits }: RetryOverride): number | null => max ?? waits?.length ?? null
+
+/** Returns how a client or a step behaves. Without `max` or `waits`, a preset that never retries stays as it is. */
+export function resolvePolicy(
+  { mitigation, program = 'other', retry: stated = NO_RETRY_OVERRIDE }: Sender,
+  dialect: Dialect,
 ): ClientPolicy {
-  if (!statesRetry(override)) return policy
-  if (policy.retry.kind === 'none' && override.max === null) return policy
-  const own = policy.retry.kind === 'none' ? retryWhenBehind(dialect) : policy.retry
-  const retry = own.kind === 'exponential' ? changeExponential(own, override) : changeLinear(own, override)
-  return { ...policy, retry: { ...retry, max: override.max ?? own.max } }
-}
-
-function changeExponential(own: ExponentialRetry, { min, maxWait }: RetryOverride): ExponentialRetry {
-  return {
-    ...own,
-    base: micros(Math.min(min ?? own.base, maxWait ?? Infinity)),
-    cap: maxWait ?? own.cap,
-    ...(min === null ? {} : { skipsFirstWait: false }),
+  const policy = findPolicy(mitigation, program)
+  const preset = policy.retry.kind === 'none' ? undefined : policy.retry
+  const max = countStatedRetries(stated) ?? preset?.max
+  if (!statesRetry(stated) || max === undefined) return policy
+  const {
+    statuses,
+    retryServerErrors,
+    statusesIfAsked = [],
+  } = preset !== undefined && stated.on === undefined
+    ? preset
+    : { statuses: stated.on ?? [dialect.behind.status], retryServerErrors: false, statusesIfAsked: [] }
+  const retry: Retries = {
+    ...chooseBackoff(preset ?? PROGRAMS[program].backoff, stated),
+    max,
+    statuses,
+    retryServerErrors,
+    statusesIfAsked,
   }
+  return { ...policy, retry }
 }
 
-function changeLinear(own: LinearRetry, { min, maxWait }: RetryOverride): LinearRetry {
+/** `formula` is that of the preset or the program. No wait exceeds `maxWait`, even if `min` does. */
+function chooseBackoff(formula: Backoff | undefined, stated: RetryOverride): Backoff {
+  const { waits, factor, min, maxWait } = stated
+  const limit = (wait: Micros): Micros => micros(Math.min(wait, maxWait ?? Infinity))
+  if (waits !== undefined) return { kind: 'listed', waits: waits.map(limit) }
+  if (factor !== undefined)
+    return { kind: 'exponential', base: limit(min ?? findBase(formula ?? GO_RETRY)), factor, cap: maxWait }
+  if (formula === undefined && min !== null) return { kind: 'listed', waits: [limit(min)] }
+  const own = formula ?? GO_RETRY
+  if (own.kind === 'listed') return { ...own, waits: own.waits.map(limit) }
+  if (own.kind === 'exponential')
+    return {
+      ...own,
+      base: limit(min ?? own.base),
+      cap: maxWait ?? own.cap,
+      ...(min === null ? {} : { skipsFirstWait: false }),
+    }
   const minWait = min ?? own.minWait
   return {
     ...own,
@@ -45,12 +80,6 @@ function changeLinear(own: LinearRetry, { min, maxWait }: RetryOverride): Linear
   }
 }
 
-/**
- * Returns a retry policy that has the Go client's waits, but retries only the status of a lagging node (412, or
- * OpenBao's 429).
- */
-function retryWhenBehind({ behind }: Dialect): LinearRetry {
-  const { retry } = CLIENT_PRESETS.go
-  if (retry.kind !== 'linear-jitter') throw new Error('the preset `go` must retry')
-  return { ...retry, statuses: [behind.status], retryServerErrors: false }
-}
+/** Returns the wait from which a formula's later waits grow. */
+const findBase = (formula: Backoff): Micros =>
+  formula.kind === 'exponential' ? formula.base : computeWait(formula, 1, 0)

@@ -293,13 +293,19 @@ export type Routing =
   | { readonly kind: 'sticky' | 'round-robin' | 'random' | 'active-only' }
   | { readonly kind: 'node'; readonly node: NodeId }
 
-/** A field that is null keeps the preset's value. */
+/** What the key `retry` states. A field that is null or absent keeps the value of the preset or the program. */
 export interface RetryOverride {
   /** The maximum number of retries of a request. */
   readonly max: number | null
   /** The shortest wait before a retry. */
   readonly min: Micros | null
   readonly maxWait: Micros | null
+  /** The wait before each retry. `min` and `factor` are then not set. */
+  readonly waits?: readonly Micros[]
+  /** Each wait is this many times the previous wait. */
+  readonly factor?: number
+  /** The statuses to retry. `lost` is an attempt without a response. */
+  readonly on?: readonly (number | 'lost')[]
 }
 
 /** The roles that a step can name instead of a node. `standby` is the first running node that is not active. */

@@ -3,7 +3,7 @@
 import { CLIENT_PRESETS, listWaits, NO_TIMEOUT, type RetryPolicy } from '@fourtwelve/client'
 import { dialectOf, formatDuration, isEqualJson, type Dialect } from '@fourtwelve/protocol'
 import { joinWords } from '@fourtwelve/text'
-import { statesRetry, withRetry } from '../model/retry-override.ts'
+import { statesRetry, resolvePolicy } from '../model/retry-override.ts'
 import type { ClientLoad, Scenario } from '../model/scenario.ts'
 import { applyStatedSituation, getWrittenName } from '../model/situation.ts'
 import type { Remark } from '../problems/problem.ts'
@@ -21,13 +21,14 @@ export function findRetryWarnings(scenario: Scenario): readonly Remark[] {
 
 const listWaitRanges = (retry: RetryPolicy): number[][] => listWaits(retry).map(({ min, max }) => [min, max])
 
-function explainNoEffect({ mitigation, flow, retry: stated }: ClientLoad, dialect: Dialect): string | null {
+function explainNoEffect(client: ClientLoad, dialect: Dialect): string | null {
+  const { mitigation, flow, retry: stated } = client
   const { max, min, maxWait } = stated
   if (max === 0)
     return min === null && maxWait === null
       ? null
       : 'the waits have no effect with `max: 0`: remove them, or raise `max`'
-  const { retry, neverRetries, timeout } = withRetry(CLIENT_PRESETS[mitigation], stated, dialect)
+  const { retry, neverRetries, timeout } = resolvePolicy(client, dialect)
   const [first, ...later] = listWaits(retry)
   const because = `\`retry\` has no effect, because the preset ${mitigation}`
   if (retry.kind === 'none' || first === undefined) return `${because} makes no retries: add \`max\`, as in \`max: 3\``

@@ -1,9 +1,8 @@
 /** The sessions of a client: what each remembers, and to which node it sends. */
 
-import { findPolicy } from '@fourtwelve/client'
 import { activeNode, type Cluster } from '@fourtwelve/runtime-contract'
 import { clusterOf, getOrCreate, type ClusterName, type Dialect, type NodeId } from '@fourtwelve/protocol'
-import { withRetry } from '../model/retry-override.ts'
+import { resolvePolicy } from '../model/retry-override.ts'
 import type { ClientLoad } from '../model/scenario.ts'
 import { createMemory, createSession, type Session, type SessionMemory } from '../requests/operation.ts'
 
@@ -29,8 +28,8 @@ export const usesProxy = ({ mitigation }: ClientLoad): boolean => mitigation.sta
 
 /** `proxy` is the memory of a Proxy that other clients use, too. */
 export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dialect, proxy?: SessionMemory): Sessions {
-  const { mitigation, retry, sendsHigherIndex } = load
-  const preset = withRetry(findPolicy(mitigation, load.program), retry, dialect)
+  const { sendsHigherIndex } = load
+  const preset = resolvePolicy(load, dialect)
   const policy = sendsHigherIndex === true ? { ...preset, sendsHigherIndex } : preset
   const shared = policy.index.kind === 'remember' && policy.index.sharedBy === 'all' ? (proxy ?? createMemory()) : null
   const create = (name: string, stream: number): RoutedSession => ({

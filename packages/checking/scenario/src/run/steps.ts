@@ -3,7 +3,6 @@
  * The steps after a failed one run too, except requests with a value that was not saved.
  */
 
-import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { activeNode, faultTarget, MAX_LAG, type Cluster } from '@fourtwelve/runtime-contract'
 import {
   clusterOf,
@@ -20,6 +19,7 @@ import {
   type NodeId,
   type ResponseMark,
   type WalIndex,
+  dialectOf,
 } from '@fourtwelve/protocol'
 import { checkReply, findMissedLimit, rejectionReason, type MissedLimit } from '../evaluate/check-reply.ts'
 import { describeFault } from './describe-fault.ts'
@@ -40,7 +40,7 @@ import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/s
 import { hasApplied, pollUntil, whenSettled } from './wait-until.ts'
 import { adviseOnLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
 import type { Exchange } from '../evaluate/judge-read.ts'
-import { withRetry } from '../model/retry-override.ts'
+import { resolvePolicy } from '../model/retry-override.ts'
 import { acceptsErrors } from '../model/request-template.ts'
 
 export interface StepResult {
@@ -107,7 +107,7 @@ export interface StepDeps {
 
 export function runSteps(
   cluster: Cluster,
-  scenario: Pick<Scenario, 'given' | 'steps' | 'clients' | 'expect'>,
+  scenario: Pick<Scenario, 'given' | 'steps' | 'clients' | 'expect' | 'server'>,
   { shared, counters, measurements, faults }: StepDeps,
   done: (results: readonly StepResult[]) => void,
 ): void {
@@ -132,7 +132,7 @@ export function runSteps(
 
   const sessionOf = ({ client, mitigation, retry }: Extract<Step, { kind: 'request' }>): Session => {
     let session = sessions.get(client)
-    const policy = retry === undefined ? CLIENT_PRESETS[mitigation] : withRetry(CLIENT_PRESETS[mitigation], retry)
+    const policy = resolvePolicy({ mitigation, retry }, dialectOf(scenario.server))
     if (session?.policy !== policy) {
       session = createSession(cluster, client, policy, { memory: session?.memory ?? createMemory() })
       sessions.set(client, session)

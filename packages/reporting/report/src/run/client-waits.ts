@@ -1,13 +1,14 @@
 /** Describes how each client of a run retries, after its `retry` and any `--mitigation` were applied. */
 
-import { CLIENT_PRESETS, listWaits, NO_TIMEOUT, type ClientPolicy, type Wait } from '@fourtwelve/client'
+import { listWaits, NO_TIMEOUT, type ClientPolicy, type Wait } from '@fourtwelve/client'
 import { dialectOf, formatDuration, micros, sumBy, type Micros } from '@fourtwelve/protocol'
-import { withRetry, type Scenario } from '@fourtwelve/scenario'
+import { resolvePolicy, type Scenario } from '@fourtwelve/scenario'
 import { joinWords, textWidth, wrapText, type TextStyle } from '@fourtwelve/text'
 
 export const formatClientWaits = ({ clients, server }: Scenario, style: TextStyle): readonly string[] =>
-  clients.flatMap(({ name, mitigation, retry }) => {
-    const policy = withRetry(CLIENT_PRESETS[mitigation], retry, dialectOf(server))
+  clients.flatMap((client) => {
+    const { name, mitigation } = client
+    const policy = resolvePolicy(client, dialectOf(server))
     return wrapText(`${name} (preset ${mitigation}) ${describeRetries(policy)}`, textWidth(style))
   })
 
