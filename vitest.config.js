@@ -1,22 +1,21 @@
 import { availableParallelism } from 'node:os'
-import { configDefaults, defineConfig } from 'vitest/config'
-import { listAffectedTests } from './test/setup/dependencies.ts'
-import { listFilesOutside } from './test/setup/long-parts.ts'
+import { defineConfig } from 'vitest/config'
+import { listFilesLeft, PassRecorder } from './test/kit/long/resume.ts'
+import { listAffectedTests } from './test/kit/setup/dependencies.ts'
+import { selectFiles, TEST_FILES } from './test/kit/setup/kinds.ts'
+import { listSearchFiles } from './test/kit/search/search-files.ts'
 
 // CI reads the results from a file; a person reads them on the screen.
 const resultsFile = process.env.FOURTWELVE_TEST_RESULTS
 
-/** A machine of CI may be ten times slower than usual, and `npm run test:long` does far more work. */
-const isPatient = process.env.CI !== undefined || process.env.FOURTWELVE_LONG !== undefined
+/** A machine of CI may be ten times slower than usual, and the long tests and searches do far more work. */
+const isPatient = ['CI', 'FOURTWELVE_LONG', 'FOURTWELVE_SEED'].some((name) => name in process.env)
 /** A timeout only ends a test that hangs. It grows with the number of random runs. */
 const chooseTimeoutMs = (project) =>
-  (isPatient || /^(?:slow|long)/.test(project) ? 1_200_000 : 60_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
+  (isPatient || !/^(?:quick|heavy)/.test(project) ? 1_200_000 : 60_000) * Math.max(1, process.env.FOURTWELVE_RUNS ?? 1)
 /** A wait gives up shortly before its test would, so that the report shows the last error of the wait. */
 const chooseWaitTimeoutMs = (project) => Math.round(0.9 * chooseTimeoutMs(project))
 
-const TESTS = ['packages/**/test/**/*.test.ts', 'packages/fourtwelve/examples/*.test.ts', 'test/**/*.test.ts']
-/** The ending of a file's name alone decides its project: see docs/development/testing.md#write-a-test. */
-const named = (...endings) => endings.map((ending) => `{packages,test}/**/*.${ending}.test.ts`)
 /** Most slow tests wait for processes, so more of them run at once than there are cores. */
 const WAITING_WORKERS = availableParallelism() + 1
 /** Built packages are plain JavaScript, which Node.js loads several times as fast as vitest. */
@@ -26,7 +25,6 @@ const builtExcept = (...names) => [new RegExp(`/packages/(?!(?:${names.join('|')
 /** Simulations create much garbage. With a larger young generation, V8 spends less time collecting it. */
 const NODE_FLAGS = ['--max-semi-space-size=64']
 
-const PROJECTS_OF_NPM_TEST = new Set(['quick', 'mocks'])
 /** With this flag, V8 optimizes only functions that have run for longer. Only Node.js 20 has it. */
 const OPTIMIZE_LATER = process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []
 /**
@@ -39,25 +37,25 @@ const OPTIONS_OF_NPM_TEST = {
 /** Only `npm test` leaves runs of properties to CI: see `test/kit/random-runs.ts`. */
 const OPTIONS_OF_OTHER_TESTS = { execArgv: NODE_FLAGS, env: { FOURTWELVE_ALL_RUNS: '1' } }
 
-/** The script `test:long` sets FOURTWELVE_BEYOND_CI. FOURTWELVE_PART then selects one of its parts. */
-const UNSELECTED = process.env.FOURTWELVE_BEYOND_CI === '1' ? listFilesOutside(process.env.FOURTWELVE_PART) : []
+/** The script `test:long` sets this variable. */
+const IS_RESUMING = process.env.FOURTWELVE_RESUME === '1'
+/** `test:long` and `search` each need only some of the files. */
+const FILES = IS_RESUMING
+  ? listFilesLeft()
+  : process.env.FOURTWELVE_SEARCH_FILES === '1'
+    ? listSearchFiles()
+    : TEST_FILES
 
-const SHARED_PROCESS = { isolate: false, external: BUILT, setup: ['test/setup/shared-process.ts'] }
+const SHARED_PROCESS = { isolate: false, setup: ['test/kit/setup/shared-process.ts'] }
 const WAITING = { maxWorkers: WAITING_WORKERS, groupOrder: 2 }
-const FIRST_OF_SLOW = { maxWorkers: availableParallelism(), groupOrder: 1 }
+const BUSY = { maxWorkers: availableParallelism(), groupOrder: 1 }
 
-const project = (
-  name,
-  include,
-  exclude,
-  { isolate = true, external = [], setup = [], maxWorkers, groupOrder = 0 } = {},
-) => ({
+const project = (name, { isolate = true, external = BUILT, setup = [], maxWorkers, groupOrder = 0 } = {}) => ({
   test: {
     name,
-    include,
-    exclude: [...configDefaults.exclude, ...exclude, ...UNSELECTED],
+    include: selectFiles(name, FILES),
     isolate,
-    ...(PROJECTS_OF_NPM_TEST.has(name) ? OPTIONS_OF_NPM_TEST : OPTIONS_OF_OTHER_TESTS),
+    ...(name.startsWith('quick') ? OPTIONS_OF_NPM_TEST : OPTIONS_OF_OTHER_TESTS),
     maxWorkers,
     sequence: { groupOrder },
     // Tests that are marked as concurrent start processes that mostly wait.
@@ -66,45 +64,42 @@ const project = (
     hookTimeout: chooseTimeoutMs(name),
     expect: { poll: { timeout: chooseWaitTimeoutMs(name) } },
     provide: { testTimeoutMs: chooseTimeoutMs(name), waitTimeoutMs: chooseWaitTimeoutMs(name) },
-    setupFiles: [...setup, 'test/setup/property-report.ts', 'test/setup/thread-entries.ts'],
+    setupFiles: [...setup, 'test/kit/setup/property-report.ts', 'test/kit/setup/thread-entries.ts'],
     server: { deps: { external } },
   },
 })
 
 export default defineConfig({
   test: {
-    globalSetup: ['test/setup/global-setup.ts'],
+    globalSetup: ['test/kit/setup/global-setup.ts'],
     // Tests import built files, so vitest cannot tell by itself which of them depend on a source.
     watchTriggerPatterns: [{ pattern: /\/(packages\/.*|bench)\/src\//, testsToRun: listAffectedTests }],
-    reporters: resultsFile === undefined ? ['default'] : ['default', ['json', { outputFile: resultsFile }]],
+    reporters: [
+      'default',
+      ...(resultsFile === undefined ? [] : [['json', { outputFile: resultsFile }]]),
+      ...(IS_RESUMING ? [new PassRecorder()] : []),
+    ],
     coverage: {
       provider: 'custom',
-      customProviderModule: 'test/setup/coverage-provider.ts',
+      customProviderModule: 'test/kit/setup/coverage-provider.ts',
       include: ['packages/**/src/**/*.{ts,tsx}'],
       reporter: ['text-summary', 'html', 'json'],
       reportOnFailure: true,
     },
     projects: [
       // The quick tests share one module cache, which saves half a second of CPU time for each file.
-      project('quick', TESTS, named('heavy', 'mocks', 'slow', 'long'), { isolate: false, external: BUILT }),
-      project('heavy', named('heavy'), [], { isolate: false, external: BUILT }),
-      project('mocks', named('mocks'), [], {
-        external: builtExcept('fourtwelve', 'runtimes/live', 'runtimes/simulation'),
-      }),
-      project('slow-busy-mocks', named('mocks.slow'), [], {
-        ...FIRST_OF_SLOW,
+      project('quick', { isolate: false }),
+      project('quick-isolated', { external: builtExcept('fourtwelve', 'runtimes/live', 'runtimes/simulation') }),
+      project('heavy', { isolate: false }),
+      project('busy', { ...BUSY, ...SHARED_PROCESS }),
+      project('busy-isolated', {
+        ...BUSY,
         external: builtExcept('vault/node', 'runtimes/simulation', 'checking/mutants'),
       }),
-      project('slow-busy', named('busy.slow'), [], { ...FIRST_OF_SLOW, ...SHARED_PROCESS }),
-      project('slow-builds', named('first.slow'), [], { ...FIRST_OF_SLOW, external: BUILT }),
-      project('slow', named('slow'), named('{mocks,busy,first,isolated,alone,new-user}.slow'), {
-        ...WAITING,
-        ...SHARED_PROCESS,
-      }),
-      project('slow-isolated', named('isolated.slow'), [], { ...WAITING, external: BUILT }),
-      project('slow-alone', named('alone.slow'), [], { external: BUILT, maxWorkers: 1, groupOrder: 3 }),
-      project('slow-new-user', named('new-user.slow'), [], { external: BUILT, maxWorkers: 1, groupOrder: 3 }),
-      project('long', named('long'), [], { external: BUILT, maxWorkers: 1, groupOrder: 4 }),
+      project('slow', { ...WAITING, ...SHARED_PROCESS }),
+      project('slow-isolated', WAITING),
+      project('alone', { maxWorkers: 1, groupOrder: 3 }),
+      project('long', { maxWorkers: 1, groupOrder: 4 }),
     ],
   },
 })

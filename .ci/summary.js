@@ -11,14 +11,12 @@ import { join, relative } from 'node:path'
 /** The summary lists the files that take longer than this. */
 const FILE_SECONDS_MAX = 30
 /** The summary warns of a run that takes longer than this. No time makes a run fail. */
-const TOTAL_MINUTES_MAX = 60
+const TOTAL_MINUTES_MAX = 40
 const LOG_LINES_MAX = 30
 const MESSAGE_LENGTH_MAX = 1_000
 const LEFT_TO_LONG = 'left to test:long'
-/** These variables select the rows of slow tables and the seeds. `.ci/run` and the nightly workflow set them. */
-const SELECTION = ['FOURTWELVE_ROWS', 'FOURTWELVE_SEED', 'DIFFERENTIAL_SEED']
-  .filter((name) => process.env[name] !== undefined)
-  .map((name) => `${name}=${process.env[name]}`)
+/** This variable selects the rows of slow tables. */
+const SELECTION = `FOURTWELVE_ROWS=${process.env['FOURTWELVE_ROWS']}`
 
 const [folder = '.', totalSeconds = '0'] = process.argv.slice(2)
 
@@ -69,9 +67,9 @@ for (const line of readLines('steps')) {
       const why = (failureMessages ?? []).join('\n').slice(0, MESSAGE_LENGTH_MAX)
       if (outcome !== 'passed') problems.push(`${outcome}: ${label}: ${fullName}\n${why}`.trimEnd())
     }
-    const variables = step.startsWith('long') ? ['FOURTWELVE_LONG=1', ...SELECTION] : SELECTION
+    const variables = step === 'long' ? 'FOURTWELVE_LONG=1' : SELECTION
     if (ofFile === 'failed')
-      problems.push(['To repeat it:', ...variables, 'npx vitest run', relative('.', name)].join(' '))
+      problems.push(['To repeat it:', variables, 'npx vitest run', relative('.', name)].join(' '))
   }
   const log = readLines(`${step}.log`)
   if (count.skipped > 0)
@@ -91,11 +89,12 @@ printTimes('total', Number(totalSeconds), totalCpuSeconds)
 const slowFiles = files.filter(({ seconds }) => seconds > FILE_SECONDS_MAX).toSorted((a, b) => b.seconds - a.seconds)
 if (slowFiles.length > 0) console.log(`Files with a wall time of over ${FILE_SECONDS_MAX} s:`)
 for (const { seconds, label } of slowFiles) printTimes(label, seconds)
+const isWholeRun = existsSync(join(folder, 'long-files'))
 const minutes = Math.ceil(Number(totalSeconds) / 60)
-if (minutes > TOTAL_MINUTES_MAX)
+if (isWholeRun && minutes > TOTAL_MINUTES_MAX)
   console.log(`warning: this run took ${minutes} minutes, which is more than ${TOTAL_MINUTES_MAX}`)
 for (const problem of problems) console.log(problem)
-const longFiles = existsSync(join(folder, 'long-files')) ? readLines('long-files').length : 0
+const longFiles = isWholeRun ? readLines('long-files').length : 0
 const andFiles = longFiles === 0 ? '' : `, and ${longFiles} whole files`
 if (leftToLong + longFiles > 0)
   console.log(`Left to npm run test:long: ${leftToLong} tests or rows of tables${andFiles}`)

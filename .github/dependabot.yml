@@ -1,4 +1,4 @@
-# The clients in test/clients are left out: the manual states what those exact versions do.
+# The clients in test/real/clients are left out: the manual states what those exact versions do.
 version: 2
 updates:
   - package-ecosystem: npm

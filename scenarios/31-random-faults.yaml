@@ -1,6 +1,6 @@
 # Two or three random faults per second. At most two of five nodes are killed at the same time, but links are cut as
 # well.
-# test/scenarios/random-faults.busy.slow.test.ts runs it with many seeds.
+# test/simulated/scenarios/random-faults.busy.test.ts runs it with many seeds.
 question: Nodes crash, lose links and step down at random. Is an acknowledged write ever lost?
 answer:
   No. Some requests fail, and some get no response. After the last fault all nodes have the same log, with every

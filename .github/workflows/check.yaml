@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [code, quick, heavy, busy, waiting, alone, new-user, node22, node24, node26]
+        part: [code, quick, heavy, busy, slow, alone, node22, node24, node26]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6
@@ -28,7 +28,7 @@ jobs:
           node-version: 20
           cache: npm
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'code' || matrix.part == 'waiting'
+        if: matrix.part == 'code' || matrix.part == 'slow'
         with:
           init-shell: none
       - run: bash .ci/run ${{ matrix.part }}

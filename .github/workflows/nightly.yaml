@@ -9,26 +9,16 @@ permissions:
   contents: read
 
 jobs:
-  # In `test:long`, properties draw new seeds by themselves. A failure prints the command that repeats it.
-  long:
+  # A failure prints the command that repeats it.
+  nightly:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
-        part:
-          - long-protection
-          - long-corpus
-          - long-clients
-          - long-packaging
-          - long-busy
-          - long-alone
-          - long-import
-          - long-commands
-          - long-waiting
+        part: [long, search]
     env:
-      DIFFERENTIAL_SEED: ${{ github.run_number }}
-      FOURTWELVE_SEED: ${{ github.run_number }}0000
+      SEARCH_TIME: 2h
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6
@@ -41,3 +31,8 @@ jobs:
       # The tests of the container image need root, and git accepts only a repository of its user.
       - run: sudo chown -R root .
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run ${{ matrix.part }}
+      - uses: actions/upload-artifact@v4
+        if: failure() && matrix.part == 'search'
+        with:
+          name: failing-seeds
+          path: test/kit/search/failing-seeds.json

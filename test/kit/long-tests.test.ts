@@ -1,13 +1,9 @@
 /** Runs a small table in vitest, to see which rows a commit selects and what a failure prints. */
 
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import type { JsonTestResults } from 'vitest/node'
-
-const ROOT = fileURLToPath(new URL('../..', import.meta.url))
+import { createSmallProject, VITEST } from './small-project.ts'
 
 const TABLE = `import { expect, test } from 'vitest'
 import { leaveToLong, sampleRows } from '../../test/kit/long-tests.ts'
@@ -16,13 +12,9 @@ leaveToLong(() => test('long', () => expect.unreachable()))
 `
 
 test('the commit selects the rows, the others are declared as left out, and a failure says how to repeat it', () => {
-  mkdirSync(join(ROOT, 'tmp'), { recursive: true })
-  const cwd = mkdtempSync(join(ROOT, 'tmp', 'table-'))
-  onTestFinished(() => rmSync(cwd, { recursive: true }))
-  writeFileSync(join(cwd, 'table.test.js'), TABLE)
-  writeFileSync(join(cwd, 'vitest.config.js'), 'export default {}')
+  const cwd = createSmallProject({ 'table.test.js': TABLE })
   const env = { ...process.env, FOURTWELVE_ROWS: 'a', FOURTWELVE_LONG: undefined }
-  const vitest = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--reporter=json', '--reporter=dot']
+  const vitest = [VITEST, 'run', '--reporter=json', '--reporter=dot']
   const { stdout, stderr } = spawnSync(process.execPath, vitest, { cwd, env, encoding: 'utf8' })
   const { testResults } = JSON.parse(/\{"numTotalTestSuites.*\}/.exec(stdout)?.[0] ?? '') as JsonTestResults
   const tests = testResults.flatMap(({ assertionResults }) => assertionResults)

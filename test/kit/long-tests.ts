@@ -6,7 +6,9 @@
 import { spawnSync } from 'node:child_process'
 import { relative } from 'node:path'
 import { beforeEach, describe, test } from 'vitest'
-import { IS_LONG } from './random-runs.ts'
+
+/** `npm run test:long` sets this variable. */
+export const IS_LONG: boolean = process.env['FOURTWELVE_LONG'] === '1'
 
 const LEFT_TO_LONG = 'left to test:long'
 

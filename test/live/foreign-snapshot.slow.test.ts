@@ -13,7 +13,7 @@ import { send } from '../kit/requests.ts'
 import { serve } from '../kit/serve.ts'
 import { restore, save, type Access } from '../kit/snapshots.ts'
 import { eventually } from '../kit/waiting.ts'
-import { IS_LONG } from '../kit/random-runs.ts'
+import { IS_LONG } from '../kit/long-tests.ts'
 import { readRecorded, readRecording } from '../releases/recorded-data.ts'
 import { lacks } from '../kit/skip.ts'
 

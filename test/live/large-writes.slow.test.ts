@@ -9,7 +9,7 @@ import { eventually, until } from '../kit/waiting.ts'
 import { runs } from '../kit/random-runs.ts'
 
 const CLIENTS = 16
-const KILLS = runs(1, 100)
+const KILLS = runs(1)
 const SECRET = { data: { text: 'x'.repeat(900_000) } }
 
 /** Calls `end` while the clients write. Returns the names of the acknowledged secrets. */

@@ -11,7 +11,6 @@ test.each([
     "'200 from n0'",
   ],
 ])('the example finds %s', (mutant, counterexample, response) => {
-  // Without the variables of `test:long`, the property has its fixed seed.
   const env = { PATH: process.env['PATH'], NO_COLOR: '1', FOURTWELVE_MUTANT: mutant }
   const words = ['node_modules/vitest/vitest.mjs', 'run', 'examples/consistency', '-t', 'forwarding: false']
   const { stderr } = spawnSync(process.execPath, words, { env, encoding: 'utf8' })

@@ -15,7 +15,7 @@ import { shouldSkip } from '../kit/skip.ts'
 
 test('after a start from a data directory, every node knows the active node, and accepts a write', async () => {
   const options = { dataDir: createFolder('fourtwelve-reopened-'), rootToken: 'root', standbys: 4 }
-  for (let start = 0; start < runs(2, 50); start++) {
+  for (let start = 0; start < runs(2); start++) {
     await using cluster = await startCluster(options)
     for (const address of cluster.addresses) {
       expect((await send(address, 'sys/leader')).body).toMatchObject({ leader_address: cluster.url })
@@ -27,7 +27,7 @@ test('after a start from a data directory, every node knows the active node, and
 test('a node accepts a foreign snapshot as soon as it is healthy, and the ready file follows', async () => {
   await using source = await startCluster({ standbys: 0, storage: 'memory' })
   const snapshot = await save(source)
-  for (let round = 0; round < runs(1, 10); round++) {
+  for (let round = 0; round < runs(1); round++) {
     const dataDir = createFolder('fourtwelve-early-')
     const first = await startCluster({ dataDir, standbys: 0, rootToken: 'root' })
     await first.stop()

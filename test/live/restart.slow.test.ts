@@ -16,18 +16,17 @@ import { extendTimeout } from '../kit/timeouts.ts'
 import { until } from '../kit/waiting.ts'
 import { activeNode, agree } from './agree.ts'
 import { leaveToLong, sampleRows } from '../kit/long-tests.ts'
-import { runs } from '../kit/random-runs.ts'
+import { FIRST_SEED, runs } from '../kit/random-runs.ts'
 import { readDisks } from './read-disks.ts'
 import { missingOn, nothingAcknowledged, writeLoad, type Acknowledged } from './write-load.ts'
 
-const KILLS = runs(2, 16)
-const SEED = Number(process.env['FOURTWELVE_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
+const KILLS = runs(2)
 /** What a kill and all that is looked at after it may take. */
 const KILL_MS_MAX = 30_000
 const LOAD_MS_MAX = 600
 /** From the start of the process on; the cluster is ready after about a second. */
 const START_MS_MAX = 1500
-const FIRST_STARTS = runs(2, 3)
+const FIRST_STARTS = runs(2)
 /** Tokens of earlier rounds that are tried again after a kill; all of them are after the last. */
 const OLD_TOKENS = 50
 
@@ -59,7 +58,7 @@ async function nothingIsLost(
 ): Promise<void> {
   const active = await activeNode(control)
   const isThere = async (node: string): Promise<void> =>
-    expect(await missingOn(addresses[node] ?? '', known, tokens), `on ${node}, seed ${SEED}`).toEqual([])
+    expect(await missingOn(addresses[node] ?? '', known, tokens), `on ${node}, seed ${FIRST_SEED}`).toEqual([])
   await isThere(active)
   await agree(control)
   for (const node of Object.keys(addresses)) if (node !== active) await isThere(node)
@@ -83,8 +82,8 @@ const ROUNDS = Math.ceil(KILLS / rows.length)
 test.each(sampleRows(3, rows))(
   `a process that is killed at any moment loses nothing that it acknowledged: $storage, $entry`,
   async ({ storage, entry }) => {
-    console.info(`${ROUNDS} kills of ${entry}, ${storage}, with FOURTWELVE_SEED=${SEED}`)
-    const chance = createRandomStreams(SEED).stream(`${storage} ${entry}`)
+    console.info(`${ROUNDS} kills of ${entry}, ${storage}, with FOURTWELVE_SEED=${FIRST_SEED}`)
+    const chance = createRandomStreams(FIRST_SEED).stream(`${storage} ${entry}`)
     const data = join(folder, `${storage} ${entry}`)
     const known = nothingAcknowledged()
     const started = async (): Promise<Program> => {
@@ -131,7 +130,7 @@ test.each(sampleRows(3, rows))(
 
 leaveToLong(() =>
   test('a process that is killed in its first start leaves a folder that the next one can use', async () => {
-    const chance = createRandomStreams(SEED).stream('first starts')
+    const chance = createRandomStreams(FIRST_SEED).stream('first starts')
     for (let round = 0; round < FIRST_STARTS; round++) {
       const data = join(folder, `first ${round}`)
       const unready = startServing('fourtwelve serve', data, 'durable')
@@ -152,7 +151,7 @@ leaveToLong(() =>
 test.each(sampleRows(2, ['durable', 'nosync'] as const))(
   'a thread that is killed at any moment loses no acknowledged write: %s',
   async (storage) => {
-    const chance = createRandomStreams(SEED).stream(`threads ${storage}`)
+    const chance = createRandomStreams(FIRST_SEED).stream(`threads ${storage}`)
     const process_ = startServing('frequent checkpoints', join(folder, `threads ${storage}`), storage)
     const ready = await waitUntilReady(process_)
     const order = async (verb: string, node: string): Promise<void> => {

@@ -114,7 +114,7 @@ test('generated steps get the same results in both runtimes', async () => {
     expect(countEvents(live)).toEqual(countEvents(simulated))
   })
   const moves = ['stepDown', 'write', 'restoreHeld', 'promoteLagging'].map((name, n) => [name, n])
-  await fc.assert(property, { numRuns: runs(6, 200), examples: [[{ standbys: 2, moves }]], endOnFailure: true })
+  await fc.assert(property, { numRuns: runs(6), examples: [[{ standbys: 2, moves }]], endOnFailure: true })
 })
 
 const put = (name, node, more) => ({ ...write('new', node), put: `secret/data/${name}`, ...more })
@@ -155,7 +155,7 @@ test('generated clients are counted alike in both runtimes', async () => {
     expect(countEvents(live)).toEqual(countEvents(simulated))
   })
   const all = { flows: Object.keys(FLOWS), mitigation: 'fast-retry', retries: 1, forwards: false }
-  await fc.assert(property, { numRuns: runs(2, 100), examples: [[all]], endOnFailure: true })
+  await fc.assert(property, { numRuns: runs(2), examples: [[all]], endOnFailure: true })
 })
 
 test('a restore heals a cut, and no read in the new log is stale for a write to the old one', async () => {

@@ -5,7 +5,7 @@ import { parseServeConfig } from '@fourtwelve/scenario'
 import { lockDataDir } from '../../packages/tools/test-cluster/dist/cluster/data-dir.js'
 import { toReady } from '../../packages/fourtwelve/dist/cluster/ready-file.js'
 import { serveCluster } from '../../packages/tools/test-cluster/dist/cluster/cluster.js'
-import { startThreadsFromBundle } from '../setup/use-bundle.js'
+import { startThreadsFromBundle } from '../kit/setup/use-bundle.js'
 
 startThreadsFromBundle()
 

@@ -11,8 +11,7 @@ import { expect, test } from 'vitest'
 import { openClusterDir } from '../../packages/runtimes/live/dist/setup/open-cluster-dir.js'
 import { send } from '../kit/requests.ts'
 import { readDisks } from '../live/read-disks.ts'
-import { leaveRowsToLong, leaveToLong } from '../kit/long-tests.ts'
-import { IS_LONG } from '../kit/random-runs.ts'
+import { IS_LONG, leaveRowsToLong, leaveToLong } from '../kit/long-tests.ts'
 import { hashFiles, NODES, readRecorded, unpackDataDir } from './recorded-data.ts'
 
 /** CI kills the process at every fourth step. */

@@ -3,7 +3,7 @@
 // Arguments: `migrate`, `promote` or `restore`, the directory, n, and for `restore` the snapshot.
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
-import { startThreadsFromBundle } from '../setup/use-bundle.js'
+import { startThreadsFromBundle } from '../kit/setup/use-bundle.js'
 
 const [work, dataDir, step, snapshot] = process.argv.slice(2)
 

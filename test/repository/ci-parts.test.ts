@@ -1,17 +1,16 @@
 /** CI leaves nothing out without counting it: the workflows run every part, and the parts run every test. */
 
 import { readFileSync } from 'node:fs'
-import { basename } from 'node:path'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { listTests } from '../setup/dependencies.ts'
-import { LONG_PARTS } from '../setup/long-parts.ts'
+import { findKind, PROJECTS, TEST_FILES } from '../kit/setup/kinds.ts'
 import { makesAllRuns } from '../kit/random-runs.ts'
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
 
 const SCRIPT = read('.ci/run')
 const PARTS = /^PARTS=\((.*)\)$/m.exec(SCRIPT)?.[1]?.split(' ') ?? []
+const PROJECT_NAMES = Array.from(read('vitest.config.js').matchAll(/project\('([\w-]+)'/g), ([, name = '']) => name)
 const CHECK = parse(read('.github/workflows/check.yaml')).jobs
 
 test('the workflow has a job for every part of .ci/run, and every part has a step', () => {
@@ -20,16 +19,15 @@ test('the workflow has a job for every part of .ci/run, and every part has a ste
 })
 
 test('the parts run every project of vitest once, except for the long tests', () => {
-  const projects = Array.from(read('vitest.config.js').matchAll(/project\('([\w-]+)'/g), ([, name = '']) => name)
   const { scripts } = JSON.parse(read('package.json'))
   const steps = SCRIPT.split('\n')
     .filter((line) => PARTS.some((part) => line.includes(`step test ${part} `)))
     .map((line) => line.replace(/npm (?:run )?(\S+)/, (_, name) => scripts[name]))
-  const patterns = Array.from(steps.join('\n').matchAll(/--project '?([\w*-]+)/g), ([, name = '']) => name)
+  const patterns = Array.from(steps.join('\n').matchAll(/--project ['"]?([\w*-]+)/g), ([, name = '']) => name)
   const run = patterns.flatMap((pattern) =>
-    projects.filter((name) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern)),
+    PROJECT_NAMES.filter((name) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern)),
   )
-  expect(run.toSorted()).toEqual(projects.filter((name) => name !== 'long').toSorted())
+  expect(run.toSorted()).toEqual(PROJECT_NAMES.filter((name) => name !== 'long').toSorted())
 })
 
 test('CI makes the runs of a property that a plain `npm test` leaves out', () => {
@@ -49,20 +47,19 @@ test('the workflow also runs on macOS and Windows', () => {
   for (const os of ['macos-latest', 'windows-latest']) expect(include).toContainEqual({ os, node: 24 })
 })
 
-test('the long tests run every night', () => {
+test('the long tests and the search run every night', () => {
   const { on, jobs } = parse(read('.github/workflows/nightly.yaml'))
   expect(on.schedule).toEqual([{ cron: expect.stringMatching(/^\d+ \d+ \* \* \*$/) }])
-  expect(jobs.long.steps.at(-1).run).toMatch(/\.ci\/run \$\{\{ matrix\.part \}\}$/)
-  expect(jobs.long.strategy.matrix.part).toEqual(LONG_PARTS)
-  expect(SCRIPT).toContain(`LONG_PARTS=(${LONG_PARTS.join(' ')})`)
+  expect(jobs.nightly.steps.at(-2).run).toMatch(/\.ci\/run \$\{\{ matrix\.part \}\}$/)
+  expect(jobs.nightly.strategy.matrix.part).toEqual(['long', 'search'])
 })
 
 test('no test is hidden behind a condition: `leaveToLong` and `leaveRowsToLong` count it', () => {
   const hidden = /if \([^)]*(IS|FOURTWELVE)_LONG[^)]*\)\s*\{?\s*(test|it|describe)\b|(\.\.\.|each)\(IS_LONG\b/
-  expect(listTests().filter((file) => hidden.test(readFileSync(file, 'utf8')))).toEqual([])
+  expect(TEST_FILES.filter((file) => hidden.test(read(file)))).toEqual([])
 })
 
-test('no test file has an unknown ending, with which it would silently run in another project', () => {
-  const known = /^[^.]+(\.(heavy|mocks|long|((alone|busy|first|isolated|mocks|new-user)\.)?slow))?\.test\.ts$/
-  expect(listTests().filter((file) => !known.test(basename(file)))).toEqual([])
+test('every test file has a project, without which it would not run', () => {
+  expect(TEST_FILES.filter((file) => !PROJECT_NAMES.includes(PROJECTS.get(file)))).toEqual([])
+  expect(new Set(TEST_FILES.map(findKind))).toEqual(new Set(['quick', 'heavy', 'busy', 'slow', 'alone', 'long']))
 })

@@ -29,20 +29,13 @@ function summarize(
   const status = statuses?.includes('failed') === true ? 'failed' : 'passed'
   const testResults = [{ name: 'a.test.ts', status, startTime: 0, endTime: fileMs, assertionResults }]
   if (statuses !== null) writeFileSync(join(folder, `${name}.json`), JSON.stringify({ testResults }))
-  const env = { ...process.env, FOURTWELVE_ROWS: '12ab', FOURTWELVE_SEED: '70000', DIFFERENTIAL_SEED: undefined }
+  const env = { ...process.env, FOURTWELVE_ROWS: '12ab' }
   return spawnSync(process.execPath, [SUMMARY, folder, String(totalSeconds)], { encoding: 'utf8', env })
 }
 
 test.each([
-  [
-    'test one 1 1',
-    ['failed'],
-    '0 passed, 1 failed, 0 skipped',
-    1,
-    'it: FOURTWELVE_ROWS=12ab FOURTWELVE_SEED=70000 npx vitest run a.test.ts',
-  ],
-  ['test long 1 1', ['failed'], '0 passed, 1 failed, 0 skipped', 1, 'it: FOURTWELVE_LONG=1 FOURTWELVE_ROWS=12ab'],
-  ['test long-busy 1 1', ['failed'], '0 passed, 1 failed, 0 skipped', 1, 'it: FOURTWELVE_LONG=1 '],
+  ['test one 1 1', ['failed'], '0 passed, 1 failed, 0 skipped', 1, 'it: FOURTWELVE_ROWS=12ab npx vitest run a.test.ts'],
+  ['test long 1 1', ['failed'], '0 passed, 1 failed, 0 skipped', 1, 'it: FOURTWELVE_LONG=1 npx'],
   ['test one 0 1', ['passed', 'long', 'skipped'], '1 passed, 1 failed, 1 skipped', 1, 'test:long: 1 tests'],
   ['test one 0 1', ['passed'], '1 passed, 0 failed, 0 skipped', 0, '32 s  a.test.ts'],
   ['test one 1 1', ['passed', 'failed'], '1 passed, 1 failed, 0 skipped', 1, 'failed: a.test.ts (one): works'],
@@ -61,9 +54,9 @@ test('each step and the total have a wall time and a CPU time, and a quick file 
   expect(stdout).toMatch(/wall +CPU\n +7 s +12 s {2}one\n +3600 s +12 s {2}total\n1 passed/)
 })
 
-test('a run of over 60 minutes gets a warning, and still passes', () => {
-  const { status, stdout } = summarize('test one 0 1', ['passed'], undefined, { totalSeconds: 3601 })
-  expect(stdout).toContain('warning: this run took 61 minutes')
+test('a whole run of over 40 minutes gets a warning, and still passes', () => {
+  const { status, stdout } = summarize('test one 0 1', ['passed'], 'a.long.test.ts\n', { totalSeconds: 2401 })
+  expect(stdout).toContain('warning: this run took 41 minutes')
   expect(status).toBe(0)
 })
 

@@ -40,7 +40,7 @@ test('a rule is found by its own text, below a heading or after an anchor', () =
 
 test.each([
   ['test/a.test.ts', '// RULE', 1],
-  ['test/rules/a.yaml', '# RULE', 1],
+  ['test/simulated/rules/a.yaml', '# RULE', 1],
   ['scenarios/a.yaml', '# RULE', 1],
   ['test/a.test.ts', "expect(output).toContain('RULE')", 0],
   ['packages/tools/explain/test/a.test.ts', '// RULE', 0],

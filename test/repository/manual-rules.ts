@@ -1,7 +1,7 @@
 /** Finds the rules of docs/vault/ that concern standbys, lag or forwarding, and the rules that a test cites. */
 
 import { basename } from 'node:path/posix'
-import { listAnchors, prose } from '../manual/markdown-links.ts'
+import { listAnchors, prose } from './manual/markdown-links.ts'
 
 const TOPIC = /standby|secondar|\blag(?:s|ged|ging)?\b|forward|stale|\b412|\b(?:has|have|not) applied/i
 /** A rule begins at a heading or at an explicit anchor. An anchor directly above a heading names that heading. */
@@ -17,7 +17,7 @@ export const listStandbyRules = (path: string, markdown: string): readonly strin
 
 /** The tests of `explain` only check that it prints a link, and the files of releases are recorded outputs. */
 const isTestOfRules = (path: string): boolean =>
-  /\.test\.ts$|^(?:scenarios|test\/rules)\/.*\.yaml$/.test(path) &&
+  /\.test\.ts$|^(?:scenarios|test\/simulated\/rules)\/.*\.yaml$/.test(path) &&
   !/^(?:packages\/tools\/explain|test\/releases)\//.test(path) &&
   !basename(path).includes('explain')
 

@@ -7,7 +7,7 @@ import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 
-const MODULE = new URL('../../../test/openbao/go/', import.meta.url)
+const MODULE = new URL('../../../test/real/openbao/go/', import.meta.url)
 
 /**
  * Returns the Go function `newClient(name, cfg)`, which runs the snippets of `name` where `compare` says to put them.

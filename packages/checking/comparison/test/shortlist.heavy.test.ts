@@ -1,6 +1,7 @@
 import { listMitigations, measureShortlist, NO_JOBS, rank, recommend } from '@fourtwelve/comparison'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { FIRST_SEED } from '../../../../test/kit/random-runs.ts'
 import { load, withoutLosers } from './run-comparison.ts'
 
 const WORKLOADS = [
@@ -51,6 +52,6 @@ it('gives the advice of all results, whatever they are', async () => {
       offered += results.length
     },
   )
-  await fc.assert(property, { seed: 1, numRuns: 30 })
+  await fc.assert(property, { seed: FIRST_SEED, numRuns: 30 })
   expect(measured).toBeLessThan(0.8 * offered)
 })

@@ -25,7 +25,7 @@ test.skipIf(lacksOnWindows('signals')).each(['kill', 'pause'])(
     const { ready, child: server } = await serve({}, ...QUICK, '--balancer', 'plain')
     const write = async () =>
       (await send(ready.vault_addr, 'secret/data/app', { token: 'root', body: { data: { v: 1 } } })).status
-    for (let round = 0; round < runs(2, 10); round++) {
+    for (let round = 0; round < runs(2); round++) {
       const writing = write()
       server.kill('SIGSTOP')
       await sleep(1_200)

@@ -7,8 +7,7 @@ import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { dropProgress } from '../../../../test/kit/progress.ts'
-import { IS_LONG } from '../../../../test/kit/random-runs.ts'
-import { leaveToLong } from '../../../../test/kit/long-tests.ts'
+import { IS_LONG, leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { BIN } from '../start-process.ts'
 
 const folder = createSharedFolder('fourtwelve-large-')

@@ -252,7 +252,7 @@ describe.skipIf(isSkipped)('the image', () => {
 
   describe.skipIf(lacks('python3', '-c', 'import venv, ensurepip'))('hvac gets a 412', () => {
     beforeAll(async () => {
-      const requirements = `${ROOT}test/clients/python/requirements.txt`
+      const requirements = `${ROOT}test/real/clients/python/requirements.txt`
       await must(`python3 -m venv venv && venv/bin/pip install --quiet --requirement ${requirements} testcontainers`)
     })
 

@@ -9,10 +9,10 @@ import { inject } from 'vitest'
 import { createSharedFolder } from '../../../../test/kit/folders.ts'
 import { DOWNLOAD_ENVIRONMENT } from '../../../../test/kit/installing.ts'
 import { dropProgress } from '../../../../test/kit/progress.ts'
-import { IS_LONG } from '../../../../test/kit/random-runs.ts'
+import { IS_LONG } from '../../../../test/kit/long-tests.ts'
 import { listRepositoryFiles } from '../../../../test/kit/repository-files.ts'
 import { WAIT_TIMEOUT_MS } from '../../../../test/kit/timeouts.ts'
-import { findDeadLinks } from '../../../../test/manual/markdown-links.ts'
+import { findDeadLinks } from '../../../../test/repository/manual/markdown-links.ts'
 
 export const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const EXAMPLES = fileURLToPath(new URL('../../examples/', import.meta.url))

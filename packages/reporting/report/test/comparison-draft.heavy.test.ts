@@ -3,6 +3,7 @@ import { comparisonText, isTableFull } from '@fourtwelve/report'
 import { PLAIN } from '@fourtwelve/text'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { FIRST_SEED } from '../../../../test/kit/random-runs.ts'
 import { draftRecommendation } from '../../../checking/comparison/dist/steps/draft-recommendation.js'
 import { chooseCandidates } from '../../../checking/comparison/dist/steps/choose-candidates.js'
 import { load } from '../../../checking/comparison/test/run-comparison.ts'
@@ -96,7 +97,7 @@ it('a draft that fills the table has the screen of the complete comparison', asy
       }
     },
   )
-  await fc.assert(property, { seed: 1, numRuns: 80 })
+  await fc.assert(property, { seed: FIRST_SEED, numRuns: 80 })
   expect(fullTables).toBeGreaterThan(20)
 })
 

@@ -14,7 +14,7 @@ describe('ln', () => {
       fc.property(positive, (x) => {
         expect(difference(ln(x), Math.log(x))).toBeLessThan(1e-14)
       }),
-      { numRuns: leaveRunsToCi(5000), seed: 1 },
+      { numRuns: leaveRunsToCi(5000) },
     )
   })
   test('keeps its relative precision next to 1', () => {
@@ -23,7 +23,7 @@ describe('ln', () => {
       fc.property(near, (x) => {
         expect(difference(ln(x), Math.log(x))).toBeLessThan(1e-14)
       }),
-      { numRuns: leaveRunsToCi(5000), seed: 2 },
+      { numRuns: leaveRunsToCi(5000) },
     )
     for (const x of [1 - 2 ** -53, 1 + 2 ** -52, 1 - 1e-9, 1 + 1e-9, 0.7071067811865476, Math.SQRT2]) {
       expect(difference(ln(x), Math.log(x))).toBeLessThan(1e-14)
@@ -45,7 +45,7 @@ describe('exp', () => {
       fc.property(fc.double({ min: -708, max: 709.78, noNaN: true }), (x) => {
         expect(difference(exp(x), Math.exp(x))).toBeLessThan(1e-13)
       }),
-      { numRuns: leaveRunsToCi(5000), seed: 3 },
+      { numRuns: leaveRunsToCi(5000) },
     )
   })
   test('agrees more closely where lags are sampled', () => {
@@ -53,7 +53,7 @@ describe('exp', () => {
       fc.property(fc.double({ min: -20, max: 20, noNaN: true }), (x) => {
         expect(difference(exp(x), Math.exp(x))).toBeLessThan(2e-15)
       }),
-      { numRuns: leaveRunsToCi(5000), seed: 4 },
+      { numRuns: leaveRunsToCi(5000) },
     )
   })
   test('overflows and vanishes where Math.exp does', () => {
@@ -68,7 +68,7 @@ describe('exp', () => {
       fc.property(fc.double({ min: 1e-6, max: 1e12, noNaN: true }), (x) => {
         expect(difference(exp(ln(x)), x)).toBeLessThan(1e-14)
       }),
-      { numRuns: 2000, seed: 5 },
+      { numRuns: 2000 },
     )
   })
 })
@@ -120,7 +120,7 @@ describe('the normal distribution', () => {
         const [got, wanted] = p < 0.5 ? [normalTail(-x), p] : [normalTail(x), 1 - p]
         expect(difference(got, wanted)).toBeLessThan(1e-11)
       }),
-      { numRuns: leaveRunsToCi(5000), seed: 6 },
+      { numRuns: leaveRunsToCi(5000) },
     )
   })
   test('returns infinities for 0 and 1, and NaN beyond', () => {

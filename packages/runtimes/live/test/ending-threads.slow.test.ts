@@ -37,7 +37,7 @@ test.each([
 
 // These threads hang without the exit guard.
 test.each(['is killed', 'ends with its process'])('a thread that %s while it saves a vote ends', async (ending) => {
-  for (let round = 0; round < runs(1, 10); round++)
+  for (let round = 0; round < runs(1); round++)
     expect(stateOnDisk(await endDuring('votes between large writes', ending, 4))).not.toBeNull()
 })
 

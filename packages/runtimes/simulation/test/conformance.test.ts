@@ -1,5 +1,5 @@
 /**
- * Runs the conformance suite in a simulation. `test/live/conformance.alone.slow.test.ts` runs the same cases on a live
+ * Runs the conformance suite in a simulation. `test/live/conformance.alone.test.ts` runs the same cases on a live
  * cluster.
  */
 

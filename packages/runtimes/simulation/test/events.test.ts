@@ -171,7 +171,7 @@ test('an event is sent only for a committed write, and a read with its index nev
       expect(violations).toEqual([])
       for (const [name, count] of Object.entries(seen)) if (count > 0) covered.add(name)
     }),
-    { numRuns: 30, seed: 412 },
+    { numRuns: 30 },
   )
   expect(covered).toEqual(new Set(['rejectedReads', 'lostWrites', 'eventsAfterFailover']))
 })

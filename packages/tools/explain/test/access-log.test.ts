@@ -1,4 +1,4 @@
-/** The lines of Envoy, Istio and AWS follow their documents. test/snippets has real HAProxy and nginx. */
+/** The lines of Envoy, Istio and AWS follow their documents. test/real/snippets has real HAProxy and nginx. */
 
 import { expect, it } from 'vitest'
 import { explain, Explainer, formatExplanation, isEmpty } from '../dist/index.js'

@@ -1,7 +1,7 @@
 /**
  * The code and configuration snippets that only `grade` prints. Those for retries also repeat a write after a 5xx,
  * because no program passes a failover otherwise. They retry for 20 to 32 s, and then end in an error.
- * test/clients/fixes.slow.test.ts and redirects.slow.test.ts run them.
+ * test/real/clients/fixes.slow.test.ts and redirects.slow.test.ts run them.
  */
 
 import { ONE_PROCESS, ONE_SIDECAR, type Snippet } from '@fourtwelve/client'

@@ -38,7 +38,7 @@ describe.concurrent('a client', () => {
   })
 
   test('that never retries gets the same results in every run', async () => {
-    for (let run = 0; run < runs(1, 10); run++) {
+    for (let run = 0; run < runs(1); run++) {
       const { code, results } = await grade([], client())
       const quick = Object.entries(resultsOf('fail', { redirect: 'pass' })).filter(([name]) => !(name in SLOW_TRIALS))
       expect([code, results]).toEqual([1, Object.fromEntries(quick)])

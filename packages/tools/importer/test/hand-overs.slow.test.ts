@@ -166,7 +166,7 @@ function writePolls(writes: readonly number[], polls: readonly number[], keys = 
 }
 
 test('a poller is not linked, whether it and the writer are on timers or not', () => {
-  const [logs, linked] = [runs(30, 2000), [] as number[]]
+  const [logs, linked] = [runs(30), [] as number[]]
   for (let seed = 0; seed < logs; seed += 1) {
     const random = makeRandom(seed)
     const draw = (gap: number, isEven: boolean) => {

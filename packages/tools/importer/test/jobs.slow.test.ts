@@ -1,7 +1,7 @@
 import { parseScenario } from '@fourtwelve/scenario'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/kit/random-runs.ts'
+import { FIRST_SEED, runs } from '../../../../test/kit/random-runs.ts'
 import { extendTimeout } from '../../../../test/kit/timeouts.ts'
 import {
   callSelf,
@@ -270,8 +270,8 @@ test('tokens and IDs in paths and names are replaced', async () => {
   expect(imported.text).toContain('Read them before you share this file.')
 })
 
-const IMPORTS = runs(8, 1000)
-/** An import takes about a second on a busy machine, so the runs of `test:long` can exceed the usual timeout. */
+const IMPORTS = runs(8)
+/** An import takes about a second on a busy machine, so the runs of a search can exceed the usual timeout. */
 const TIME_FOR_IMPORTS = { timeout: extendTimeout(IMPORTS * 5_000) }
 
 test('whatever jobs do, and whatever their names are, they succeed without lag', TIME_FOR_IMPORTS, async () => {
@@ -321,7 +321,7 @@ test('whatever jobs do, and whatever their names are, they succeed without lag',
       const lines = [0, 9_000, 23_000, 40_000].flatMap(writeRound)
       expect((await importLines(lines)).clients.length).toBeGreaterThan(0)
     }),
-    { numRuns: IMPORTS, seed: 1, endOnFailure: true },
+    { numRuns: IMPORTS, seed: FIRST_SEED, endOnFailure: true },
   )
 })
 
@@ -381,7 +381,7 @@ test('whatever requests depend on, and whichever fail, jobs succeed without lag'
         expect(coverage.leftOut).toBeGreaterThanOrEqual(0)
       },
     ),
-    { numRuns: IMPORTS, seed: 1, endOnFailure: true },
+    { numRuns: IMPORTS, seed: FIRST_SEED, endOnFailure: true },
   )
 })
 

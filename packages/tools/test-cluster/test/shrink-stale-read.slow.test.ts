@@ -5,7 +5,7 @@ import fc from 'fast-check'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { sampleRows } from '../../../../test/kit/long-tests.ts'
-import { runs } from '../../../../test/kit/random-runs.ts'
+import { listSeeds } from '../../../../test/kit/random-runs.ts'
 import { createClient, given } from './simulated-client.ts'
 
 test.each(
@@ -27,6 +27,6 @@ test.each(
       expect(await client.read(token)).toBe(writes)
     }),
   )
-  for (let seed = 1; seed <= runs(1, 10); seed++)
+  for (const seed of listSeeds(1))
     expect.soft((await fc.check(property, { seed })).counterexample, `seed ${seed}`).toMatchObject([{ lag: smallest }])
 })

@@ -2,6 +2,7 @@ import { anyConditions, simulate, type SimulatedCluster, type SimulateOptions } 
 import fc from 'fast-check'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { FIRST_SEED } from '../../../../test/kit/random-runs.ts'
 import { send } from '../../../../test/kit/requests.ts'
 import { createClient, given } from './simulated-client.ts'
 
@@ -37,7 +38,7 @@ test('the read sees every acknowledged write under any faults, and does not chan
   const property = fc.asyncProperty(conditions, async (options) => {
     expect(await run(options, true)).toEqual(await run(options, false))
   })
-  await fc.assert(property, { seed: 1, numRuns: 10 })
+  await fc.assert(property, { seed: FIRST_SEED, numRuns: 10 })
 })
 
 test.each<[string, (cluster: SimulatedCluster) => Promise<unknown>]>([

@@ -2,7 +2,7 @@ import { anyConditions, simulate, type Bounds, type SimulateOptions } from '@fou
 import fc from 'fast-check'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { runs } from '../../../../test/kit/random-runs.ts'
+import { FIRST_SEED, runs } from '../../../../test/kit/random-runs.ts'
 import { createClient, given, readAsNewUser } from './simulated-client.ts'
 
 test.each<[Bounds, SimulateOptions]>([
@@ -22,7 +22,7 @@ test.each<[Bounds, SimulateOptions]>([
       await Promise.all([job(1), job(2)])
     }),
   )
-  await fc.assert(property, { seed: 1, numRuns: runs(25, 1_000) })
+  await fc.assert(property, { seed: FIRST_SEED, numRuns: runs(25) })
 })
 
 test('two clients that increment a number, one after the other, shrink to a lost update', async () => {
@@ -43,7 +43,7 @@ test('a client without retries passes if standbys forward its requests', async (
   const property = fc.asyncProperty(anyConditions(), (conditions) =>
     simulate({ ...conditions, replication, given }, ({ url }) => readAsNewUser(url).then(() => true)),
   )
-  await fc.assert(property, { seed: 1, numRuns: runs(30, 1_000) })
+  await fc.assert(property, { seed: FIRST_SEED, numRuns: runs(30) })
 })
 
 test('a program that waits for something outside gets an error', async () => {

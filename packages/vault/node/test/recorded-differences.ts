@@ -1,6 +1,6 @@
 /**
  * Lists the responses in which fourtwelve deliberately differs from the recordings of Vault 1.4
- * (test/recordings/README.md).
+ * (test/real/recordings/README.md).
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'

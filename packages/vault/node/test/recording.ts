@@ -44,7 +44,7 @@ interface Pause {
 export type Steps = readonly (RecordedStep | Pause)[]
 
 export function readSteps(suite: string): Steps {
-  const file = new URL(`../../../../test/recordings/${suite}.json`, import.meta.url)
+  const file = new URL(`../../../../test/real/recordings/${suite}.json`, import.meta.url)
   return (JSON.parse(readFileSync(file, 'utf8')) as { readonly steps: Steps }).steps
 }
 

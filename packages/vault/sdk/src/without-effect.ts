@@ -1,7 +1,7 @@
 /**
  * Marks a field that Vault acts on and fourtwelve does not. A marked field is reported to a client that sets it
- * (docs/reference/compatibility.md#stored-settings). `test/fields/` fails for a field that has neither an effect nor a
- * mark.
+ * (docs/reference/compatibility.md#stored-settings). `test/simulated/fields/` fails for a field that has neither an
+ * effect nor a mark.
  */
 
 import { isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'

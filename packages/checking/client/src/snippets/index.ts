@@ -1,6 +1,6 @@
 /**
  * Collects the code and configuration snippets that users paste into their programs. Each snippet's `tested` says what
- * the tests in test/snippets run it with.
+ * the tests in test/real/snippets run it with.
  */
 
 import { FRAMEWORK_SNIPPETS } from './frameworks.ts'

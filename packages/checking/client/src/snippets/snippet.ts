@@ -6,6 +6,6 @@ export interface Snippet {
   /** Where to paste the snippet: the file or language, and the place in it. */
   readonly where: string
   readonly text: string
-  /** What test/snippets runs the snippet with, as a phrase that follows the word "tested". */
+  /** What test/real/snippets runs the snippet with, as a phrase that follows the word "tested". */
   readonly tested: string
 }

@@ -1,6 +1,6 @@
 /**
  * The one source of the snippets that `compare`, the pages and the documents print for pasting. The tests in
- * test/snippets execute each of them with the real tool, unless it is labeled as not run.
+ * test/real/snippets execute each of them with the real tool, unless it is labeled as not run.
  */
 
 import { CLIENT_SNIPPETS } from '@fourtwelve/client'

@@ -1,4 +1,4 @@
-/** Each row has a name, a scenario file, its limit, and perhaps the options of `limits.busy.slow.test.ts`. */
+/** Each row has a name, a scenario file, its limit, and perhaps the options of `limits.busy.test.ts`. */
 
 import { DATABASE_JOBS, jobs, LOGIN, READ, WRITE } from '../run-comparison.ts'
 

@@ -17,7 +17,7 @@ Examples:
   $ fourtwelve export run.ndjson | head
 
 Each KV v2 secret is a register; its value is the current version. Registers are linearizable if every read is forwarded to \
-the active node. docs/reference/histories.md describes the format, and test/oracle in the repository has a program that checks it with Porcupine.
+the active node. docs/reference/histories.md describes the format, and test/simulated/oracle in the repository has a program that checks it with Porcupine.
 
 Exit codes: 0 written, 2 no operations on secrets, 4 invalid history or output file.
 `

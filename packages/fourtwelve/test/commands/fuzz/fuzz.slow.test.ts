@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { createSharedFolder } from '../../../../../test/kit/folders.ts'
 import { leaveToLong } from '../../../../../test/kit/long-tests.ts'
-import { runs } from '../../../../../test/kit/random-runs.ts'
+import { FIRST_SEED, runs } from '../../../../../test/kit/random-runs.ts'
 import { extendTimeout, WAIT_TIMEOUT_MS } from '../../../../../test/kit/timeouts.ts'
 import { BIN, startIn, type EndedProcess } from '../../start-process.ts'
 
@@ -14,13 +14,14 @@ const folder = createSharedFolder('fourtwelve-fuzz-')
 const start = startIn(folder)
 
 describe('fuzz', () => {
-  const seeds = runs(5, 1000)
+  const seeds = runs(5)
   const timeout = extendTimeout(seeds * 5_000)
   it(
     'finds no violation with the real timing of a failover, in other runs than with the quick one',
     { timeout },
     () => {
-      const fuzz = (...flags) => start('fuzz', '--seeds', `1..${seeds}`, '--jobs', '1', '--json', ...flags)
+      const fuzz = (...flags) =>
+        start('fuzz', '--seeds', `${FIRST_SEED}..${FIRST_SEED + seeds - 1}`, '--jobs', '1', '--json', ...flags)
       const [real, quick] = [fuzz('--failover', 'real'), fuzz()]
       expect([real.code, quick.code]).toEqual([0, 0])
       expect(JSON.parse(real.out).events).not.toBe(JSON.parse(quick.out).events)

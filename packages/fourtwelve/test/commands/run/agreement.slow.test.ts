@@ -49,11 +49,11 @@ test(
         const [one, two] = [await passesLong('1'), await passesLong('2')]
         expect(one === two ? one : await passesLong('3')).toBe(true)
       }),
-      { seed: FIRST_SEED, numRuns: runs(8, 100) },
+      { seed: FIRST_SEED, numRuns: runs(8) },
     )
     expect([...seen].toSorted()).toEqual(['failed', 'safe'])
   },
-  extendTimeout(runs(8, 100) * FILE_TIMEOUT_MS),
+  extendTimeout(runs(8) * FILE_TIMEOUT_MS),
 )
 
 test.each([

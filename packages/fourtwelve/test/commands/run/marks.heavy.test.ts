@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { leaveRunsToCi } from '../../../../../test/kit/random-runs.ts'
+import { FIRST_SEED, leaveRunsToCi } from '../../../../../test/kit/random-runs.ts'
 import { command } from '../../memory-io.ts'
 
 const GIVEN = `
@@ -153,7 +153,7 @@ describe('a step', () => {
       expect(out.match(/^ +stale read[:,]/gm) ?? []).toHaveLength(counters.stale_reads)
       marked += counters.stale_reads
     })
-    await fc.assert(property, { numRuns: leaveRunsToCi(15), seed: 1 })
+    await fc.assert(property, { numRuns: leaveRunsToCi(15), seed: FIRST_SEED })
     expect(marked).toBeGreaterThan(0)
   })
 

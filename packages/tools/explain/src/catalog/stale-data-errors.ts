@@ -1,7 +1,8 @@
 /**
  * Lists the errors that a handler returns because of what is stored: an object is missing, an object is in the way, or
  * a setting forbids the request. A standby runs handlers on its own data, so lag can cause each of these errors.
- * `test/lag-errors/` collects them from a standby that is held behind, and fails for a text that is missing here.
+ * `test/simulated/lag-errors/` collects them from a standby that is held behind, and fails for a text that is missing
+ * here.
  */
 
 import { nearOrWithoutUrl, type KnownError } from './known-error.ts'

@@ -1,4 +1,4 @@
-/** Logins with signed tokens (docs/vault/auth.md#jwt). test/differential compares many more with a real server. */
+/** Logins with signed tokens (docs/vault/auth.md#jwt). test/real/differential compares many more with a real server. */
 
 import { MICROS_PER_SECOND, type JsonObject, type VaultReply } from '@fourtwelve/protocol'
 import { beforeEach, expect, test } from 'vitest'

@@ -1,0 +1,34 @@
+/** The second random stream of the fuzzer. */
+
+import { violationsIn } from '@fourtwelve/fuzzer'
+import { expect, it } from 'vitest'
+import { FIRST_SEED, listSeeds, runs } from '../../../../../test/kit/random-runs.ts'
+import { runSeed } from '../../../dist/fuzzing/shrink-finding.js'
+import { command } from '../../memory-io.ts'
+
+it('violates no invariant, while its requests succeed, and fail for lag', () => {
+  const seen = new Set<string>()
+  for (const seed of listSeeds(80)) {
+    const { outcome } = runSeed(seed, null, { wide: true })
+    expect(violationsIn(outcome), `npx fourtwelve fuzz --wide --seeds ${seed}..${seed}`).toEqual([])
+    for (const { action, reply } of outcome.run?.steps ?? []) seen.add(`${action} ${reply?.status} ${reply?.reason}`)
+    if (outcome.run?.measurements.counts().missed_hand_over_jobs) seen.add('a missed hand-over')
+  }
+  const wanted = [
+    ...['encrypt', 'decrypt', 'rewrap', 'sign', 'verify', 'hmac'].map((verb) => `transit/${verb}/\\w+ 200`),
+    'transit/.* 400 .*(too new|not found)',
+    'auth/approle/login 200',
+    'database/creds/app 200',
+    'sys/internal/ui/mounts/.* 200',
+    'team/data/app 200',
+    'a missed hand-over',
+  ]
+  expect(wanted.filter((pattern) => ![...seen].some((line) => new RegExp(pattern).test(line)))).toEqual([])
+})
+
+it("violates no invariant of OpenBao's, and names its flag in a part", async () => {
+  const argv = ['fuzz', '--seeds', `${FIRST_SEED}..${FIRST_SEED + runs(15) - 1}`, '--wide', '--dialect', 'openbao']
+  const { code, out } = await command([...argv, '--jobs', '1', '--json'])
+  expect(JSON.parse(out)).toMatchObject({ command: `npx fourtwelve ${argv.join(' ')}`, violations: [] })
+  expect(code).toBe(0)
+})

@@ -1,0 +1,55 @@
+/** Selects the files of `npm run test:long`, and records those that pass, so that a second call runs only the rest. */
+
+import { execFileSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { dirname, join, relative, sep } from 'node:path'
+import type { Reporter, TestModule, Vitest } from 'vitest/node'
+import { ROOT } from '../../../packages/fourtwelve/clone/sources.js'
+import { filterDependents } from '../setup/dependencies.ts'
+import { findKind, TEST_FILES } from '../setup/kinds.ts'
+
+const DIFF_BYTES_MAX = 256 * 1024 * 1024
+
+/** Returns the path of the record for the current commit. Uncommitted changes and new files select another record. */
+function locateRecord(root: string): string {
+  const git = (...words: string[]): Buffer => execFileSync('git', words, { cwd: root, maxBuffer: DIFF_BYTES_MAX })
+  const changes = createHash('sha256').update(git('diff', '--binary', 'HEAD'))
+  for (const file of String(git('ls-files', '-z', '--others', '--exclude-standard')).split('\0'))
+    if (file !== '') changes.update(file).update(readFileSync(join(root, file)))
+  return join(root, 'tmp/long', `${String(git('rev-parse', 'HEAD')).slice(0, 12)}-${changes.digest('hex').slice(0, 8)}`)
+}
+
+/** Lists the files that have tests which CI leaves out. */
+export function listLongFiles(): string[] {
+  const others = TEST_FILES.filter((file) => ['busy', 'slow', 'alone'].includes(findKind(file)))
+  const withLongTests = filterDependents(others, 'test/kit/long-tests.ts')
+  return [...withLongTests, ...TEST_FILES.filter((file) => findKind(file) === 'long')]
+}
+
+/** Lists those of the files that have not passed yet. */
+export function listFilesLeft(files: readonly string[] = listLongFiles(), root: string = ROOT): string[] {
+  const record = locateRecord(root)
+  const passed = existsSync(record) ? readFileSync(record, 'utf8').split('\n') : []
+  return files.filter((file) => !passed.includes(file))
+}
+
+/** Records each file as soon as all its tests have passed. A file with a skipped test is not recorded. */
+export class PassRecorder implements Reporter {
+  private root = ''
+  private record = ''
+
+  onInit(vitest: Vitest): void {
+    this.root = vitest.config.root
+    this.record = locateRecord(this.root)
+    mkdirSync(dirname(this.record), { recursive: true })
+    if (existsSync(this.record))
+      vitest.logger.log(`Resuming. To repeat the files that have passed, delete ${relative(this.root, this.record)}`)
+  }
+
+  onTestModuleEnd(file: TestModule): void {
+    const isWhole = [...file.children.allTests()].every((test) => test.result().state === 'passed')
+    if (isWhole && file.state() === 'passed')
+      appendFileSync(this.record, `${relative(this.root, file.moduleId).replaceAll(sep, '/')}\n`)
+  }
+}
