@@ -63,7 +63,7 @@ export { ROOT_WRITE } from './model/request-template.ts'
 export { setsLag, type Setting } from './parse/set-value.ts'
 export { type ReadText, type Trace, type TraceSource } from './schema/context.ts'
 export { closestMatch } from './problems/closest-match.ts'
-export { MITIGATIONS } from './schema/clients.ts'
+export { MITIGATIONS } from './schema/mitigation.ts'
 export { RETRIES_MAX } from './schema/retry.ts'
 export type { NodeWork } from './evaluate/flow-steps.ts'
 export { CORES_MAX, keepOpenParts } from './schema/situation.ts'
@@ -153,3 +153,6 @@ export {
   type PlannedFaultName,
   type TimeRange,
 } from './schema/condition-bounds.ts'
+export { expandFile } from './expand/expand-file.ts'
+export { isRequestRow } from './expand/rows.ts'
+export { dropOwnRetries, findSender, hasOwnRetries } from './model/own-retries.ts'

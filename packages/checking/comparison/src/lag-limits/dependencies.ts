@@ -6,6 +6,7 @@
 import { getOrCreate, isReadMethod, micros, nodeId, sharesKey } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
+  dropOwnRetries,
   findAwaited,
   findFirstWriter,
   isBuiltFrom,
@@ -263,7 +264,7 @@ export function sendToStandby(scenario: Scenario): Scenario {
     clients: clients.map((client) => ({
       ...client,
       mitigation: 'none',
-      flow: client.flow.map((request) => {
+      flow: dropOwnRetries(client.flow).map((request) => {
         const cluster = request.cluster ?? client.cluster
         const node = request.node ?? (withStandbys.has(cluster) ? nodeId(1, cluster) : null)
         return { ...request, forward: false, node }

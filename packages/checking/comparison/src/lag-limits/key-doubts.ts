@@ -3,7 +3,7 @@
 import { listWaits } from '@fourtwelve/client'
 import { dialectOf, micros, sumBy } from '@fourtwelve/protocol'
 import { hasUpperEnd, type Distribution, type FaultName } from '@fourtwelve/runtime-contract'
-import { resolvePolicy, type ClientLoad, type FaultRow, type Scenario } from '@fourtwelve/scenario'
+import { hasOwnRetries, resolvePolicy, type ClientLoad, type FaultRow, type Scenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { findJobTime } from './arrivals.ts'
 import { findSharedReads, listFixedPaths } from './dependencies.ts'
@@ -193,4 +193,18 @@ export const WITHIN: KeyRule = {
     }
     return false
   },
+}
+
+/** The search derives the worst timing of a job from the policy of its client. */
+export const OWN_RETRIES: KeyRule = {
+  key: 'retry',
+  use: 'gives one request of a flow other retries than its client has',
+  applies: ({ scenario }) =>
+    scenario.clients.some((client) => client.flow.some(hasOwnRetries) && !followsActiveNode(client)),
+}
+
+export const WAIT_UNTIL: KeyRule = {
+  key: 'wait_until',
+  use: 'lets the lag decide when a job sends a request',
+  applies: ({ scenario }) => scenario.clients.some(({ flow }) => flow.some(({ waits }) => waits !== undefined)),
 }

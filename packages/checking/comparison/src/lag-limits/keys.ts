@@ -14,9 +14,11 @@ import {
   ELECTION,
   FAILS_ON_ACTIVE,
   MOVED_OUTAGE,
+  OWN_RETRIES,
   RANDOM_TARGET,
   REPEATS,
   SESSIONS,
+  WAIT_UNTIL,
   WITHIN,
 } from './key-doubts.ts'
 import type { KeyRule, SearchedRow } from './key-doubts.ts'
@@ -48,7 +50,7 @@ export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>>
   } satisfies Table<Scenario['network']>,
   disk: { flush: doubtDelay('disk.flush') } satisfies Table<Scenario['disk']>,
   steps: {
-    ...treat('kept', 'client', 'request', 'mitigation', 'retry', 'forever', 'note'),
+    ...treat('kept', 'client', 'request', 'mitigation', 'retry', 'forever', 'writtenAt', 'note'),
     ...treat('searched', 'kind', 'node', 'for'),
     fault: RANDOM_TARGET,
   } satisfies Table<Step>,
@@ -72,7 +74,9 @@ export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>>
   } satisfies Table<ClientLoad['arrival']>,
   flow: {
     ...treat('kept', 'method', 'path', 'query', 'body', 'token', 'index', 'forward', 'inconsistent', 'remoteAddress'),
-    ...treat('kept', 'save', 'handOver', 'after'),
+    ...treat('kept', 'save', 'handOver', 'after', 'role'),
+    ...treat(OWN_RETRIES, 'mitigation', 'retry'),
+    waits: WAIT_UNTIL,
     ...treat('searched', 'pause', 'longerPauses', 'node', 'cluster', 'wrapTtl'),
     expect: 'nested',
   } satisfies Table<FlowRequest>,

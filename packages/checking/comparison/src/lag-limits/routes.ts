@@ -55,6 +55,9 @@ export const listNamedStandbys = (scenario: Scenario, names: readonly string[] =
 
 const listNames = ({ clients, steps }: Scenario): readonly string[] => [
   ...clients.flatMap((client) => client.flow.flatMap((_, at) => findNamedNode(client, at) ?? [])),
+  ...clients
+    .flatMap(({ flow }) => flow.flatMap(({ waits = [] }) => waits))
+    .flatMap((wait) => (wait.kind === 'wait-until-applied' ? wait.node.replace(/standby$/, 'n1') : [])),
   ...steps.flatMap((step) => (step.kind === 'request' ? step.node.replace(/standby$/, 'n1') : [])),
 ]
 

@@ -168,10 +168,12 @@ function changeRoles(scenario: Scenario, changeRole: ChangeRole): Given {
 }
 
 function withChildToken(request: FlowRequest, ttl: string): readonly FlowRequest[] {
-  const saved = request.save.find((save) => save.from === 'body' && save.path.join('.') === 'auth.client_token')
-  if (saved === undefined) return [request]
+  const saved = request.save.filter((save) => save.from === 'body' && save.path.join('.') === 'auth.client_token')
+  const [parent] = saved
+  if (parent === undefined) return [request]
+  const { waits: _, ...login } = request
   const create: FlowRequest = {
-    ...request,
+    ...login,
     path: 'auth/token/create',
     pause: micros(0),
     longerPauses: undefined,
@@ -179,8 +181,8 @@ function withChildToken(request: FlowRequest, ttl: string): readonly FlowRequest
     after: undefined,
     query: {},
     body: { type: 'batch', ttl },
-    token: { kind: 'saved', name: saved.name },
-    save: [saved],
+    token: { kind: 'saved', name: parent.name },
+    save: saved,
     expect: null,
   }
   return [request, create]

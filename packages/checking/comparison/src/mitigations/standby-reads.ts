@@ -4,7 +4,7 @@
  */
 
 import { getOrCreate } from '@fourtwelve/protocol'
-import { CLIENT_PRESETS } from '@fourtwelve/client'
+import { CLIENT_PRESETS, type ClientPreset } from '@fourtwelve/client'
 import type { ClientLoad, Scenario } from '@fourtwelve/scenario'
 import type { ChangeName } from './changes.ts'
 import { applyMitigation, type Mitigation } from './mitigation.ts'
@@ -20,7 +20,10 @@ const BYPASSING: readonly ChangeName[] = [
 /** Returns whether the mitigation with this name is meant to let the active node handle every request. */
 export const bypassesStandbys = (name: string): boolean => BYPASSING.some((one) => name.split('+').includes(one))
 
-export function readsOnStandbys({ routing, mitigation }: ClientLoad, { server, topology }: Scenario): boolean {
+export const readsOnStandbys = (client: ClientLoad, scenario: Scenario): boolean =>
+  client.flow.some(({ mitigation = client.mitigation }) => mayReadOnStandby(client, mitigation, scenario))
+
+function mayReadOnStandby({ routing }: ClientLoad, mitigation: ClientPreset, { server, topology }: Scenario): boolean {
   const { forward, index } = CLIENT_PRESETS[mitigation]
   const servesReads =
     topology.some(({ standbys }) => standbys > 0) &&

@@ -6,7 +6,7 @@
 import { clusterLink, clusterOf, formatDuration, isJsonObject, linkId, micros, nodeId } from '@fourtwelve/protocol'
 import type { JsonObject, JsonValue, LinkId, Micros, NodeId } from '@fourtwelve/protocol'
 import { formatSpikes, type Spikes } from '@fourtwelve/runtime-contract'
-import type { PlannedFaultName, Scenario, TimeRange } from '@fourtwelve/scenario'
+import { isRequestRow, type PlannedFaultName, type Scenario, type TimeRange } from '@fourtwelve/scenario'
 import { without } from '../reductions.ts'
 
 export interface Bounds {
@@ -116,7 +116,12 @@ export function addConditions(file: JsonObject, scenario: Scenario, conditions: 
 function pinRoute(client: JsonObject, routes: Conditions['routes']): JsonObject {
   const route = Object.entries(routes).find(([name]) => name === client['name'])?.[1]
   if (route === undefined) return client
-  const flow = listRows(client['flow']).map((row, at) => ({ ...without(row, 'cluster'), node: route[at] ?? null }))
+  const nodes = [...route]
+  const flow = listRows(client['flow']).map((row) => {
+    if (!isRequestRow(row)) return row
+    const node = nodes.shift() ?? null
+    return { ...without(row, 'cluster'), node: row['node'] ?? node }
+  })
   return { ...client, flow }
 }
 

@@ -24,7 +24,11 @@ function removeIndex(scenario: Scenario): Scenario {
     ...scenario,
     clients: clients.map((client) => ({
       ...keepOnlyRetries(client),
-      flow: client.flow.map(removeHeaders),
+      flow: client.flow
+        .map(removeHeaders)
+        .map(({ mitigation, ...request }) =>
+          mitigation === undefined ? request : keepOnlyRetries({ ...request, mitigation }),
+        ),
     })),
     steps: steps.map((step) =>
       step.kind === 'request' ? { ...keepOnlyRetries(step), request: removeHeaders(step.request) } : step,

@@ -2,7 +2,9 @@
  * A request in a scenario: `${name}` is replaced by a saved value. `path` has no `/v1/`.
  */
 
+import type { ClientPreset } from '@fourtwelve/client'
 import type { ClusterName, ForwardCause, JsonObject, JsonValue, Method, Micros, NodeId } from '@fourtwelve/protocol'
+import type { LeaderRole, RetryOverride, WaitStep } from './scenario.ts'
 
 export interface RequestTemplate {
   readonly method: Method
@@ -47,6 +49,17 @@ export interface FlowRequest extends RequestTemplate {
   readonly cluster: ClusterName | null
   /** The node that receives the request, or null to let the client's routing choose. */
   readonly node: NodeId | null
+  /**
+   * If the file names a role such as `standby`, `node` is the node that has this role at the start. Each attempt goes to
+   * the node that has the role at that moment. The role has no effect if `node` is null.
+   */
+  readonly role?: LeaderRole
+  /** Each `wait_until` before the request, with any `wait` before those. They come before `pause`. */
+  readonly waits?: readonly WaitStep[]
+  /** Replaces the client's preset and its `retry`. */
+  readonly mitigation?: ClientPreset
+  /** Replaces the client's `retry`. */
+  readonly retry?: RetryOverride
   /** How long the job waits before it sends the request. If the file lists several pauses, this is the shortest. */
   readonly pause: Micros
   /** If the file lists several pauses, these are their differences from `pause`. Each job adds one of them. */

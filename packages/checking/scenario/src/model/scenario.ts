@@ -165,9 +165,16 @@ export interface Given {
   /** `fields` is the body of the request to `auth/userpass/users/<name>`. */
   readonly users: readonly (GivenRow & { readonly name: string; readonly fields: JsonObject })[]
   readonly secrets: readonly (GivenRow & { readonly path: string; readonly fields: JsonObject })[]
-  /** These requests are sent in order, after the policies, users and secrets. */
-  readonly requests: readonly (GivenRow & RequestTemplate)[]
+  /**
+   * These requests are sent in order, after the policies, users and secrets. Those that create an entry of `approles`
+   * come first, and have its name in `role`.
+   */
+  readonly requests: readonly (GivenRow & RequestTemplate & { readonly role?: string })[]
 }
+
+/** Returns the requests that the file has under `given.requests`. */
+export const listWrittenRequests = ({ requests }: Given): Given['requests'] =>
+  requests.filter(({ role }) => role === undefined)
 
 /**
  * An entry of `given` keeps its location in the file for error messages, because only a node can validate it, after
@@ -187,15 +194,10 @@ export type Step =
       readonly node: NodeId | LeaderRole
       readonly request: RequestTemplate
       readonly mitigation: ClientPreset
-      /** No key of a file sets `retry`. `fitToVersion` sets it to keep the retries of a preset that it replaces. */
       readonly retry?: RetryOverride
       readonly note: string | null
     }
-  | { readonly kind: 'wait'; readonly for: Micros; readonly note: string | null }
-  /** Waits until the node has applied everything that was committed when the step started. */
-  | { readonly kind: 'wait-until-applied'; readonly node: NodeId | LeaderRole; readonly note: string | null }
-  /** Waits until this node is active, or any node of the first cluster if `node` is null. */
-  | { readonly kind: 'wait-until-active'; readonly node: NodeId | null; readonly note: string | null }
+  | WaitStep
   /** The next step starts when the fault has taken effect, even if the fault lasts. */
   | {
       readonly kind: 'fault'
@@ -203,8 +205,17 @@ export type Step =
       readonly for: Micros | null
       /** The killed node stays down when all other faults end. */
       readonly forever?: true
+      /** The path of the step as `--set` takes it, if a short form has moved the step from its place in the file. */
+      readonly writtenAt?: string
       readonly note: string | null
     }
+
+export type WaitStep =
+  | { readonly kind: 'wait'; readonly for: Micros; readonly note: string | null }
+  /** Waits until the node has applied everything that was committed when the step started. */
+  | { readonly kind: 'wait-until-applied'; readonly node: NodeId | LeaderRole; readonly note: string | null }
+  /** Waits until this node is active, or any node of the first cluster if `node` is null. */
+  | { readonly kind: 'wait-until-active'; readonly node: NodeId | null; readonly note: string | null }
 
 /** Sessions that repeat the same flow of requests. */
 export interface ClientLoad {

@@ -11,7 +11,7 @@ import { closestMatch } from '../problems/closest-match.ts'
 import { problem, type Finding, type Path } from '../problems/problem.ts'
 import type { RequestTemplate } from '../model/request-template.ts'
 import { namesUsedBy, SESSION_NAME, type NameUse } from '../schema/placeholders.ts'
-import type { Given, PlannedFault, Scenario } from '../model/scenario.ts'
+import { listWrittenRequests, type Given, type PlannedFault, type Scenario } from '../model/scenario.ts'
 import { TOKEN_WORDS, VERBS } from '../schema/request.ts'
 import { findJobRate, listHandedValues } from '../model/hand-overs.ts'
 import { checkHandOvers, checkLeads } from './check-hand-overs.ts'
@@ -32,13 +32,14 @@ export function checkReferences(scenario: Scenario): Finding[] {
   ]
 }
 
-const checkGivenNames = ({ requests }: Given, saved: Set<string>): Finding[] =>
-  requests.flatMap((request, at) => useAndSave(request, ['given', 'requests', at], saved))
+const checkGivenNames = (given: Given, saved: Set<string>): Finding[] =>
+  listWrittenRequests(given).flatMap((request, at) => useAndSave(request, ['given', 'requests', at], saved))
 
 /** Checks the `given` of a cluster for other programs, where only a later request of it can use a saved value. */
 export function checkServedGiven(given: Given): Finding[] {
-  const unused = given.requests.flatMap(({ save }, at) => {
-    const used = given.requests.slice(at + 1).flatMap((later) => (save.length === 0 ? [] : namesUsedBy(later)))
+  const requests = listWrittenRequests(given)
+  const unused = requests.flatMap(({ save }, at) => {
+    const used = requests.slice(at + 1).flatMap((later) => (save.length === 0 ? [] : namesUsedBy(later)))
     return save.filter(({ name }) => !used.some((use) => use.name === name)).map(({ name }) => ({ name, at }))
   })
   return [

@@ -5,7 +5,7 @@ import type { z } from 'zod'
 import { findValue } from '../problems/paths.ts'
 import type { Finding, Path } from '../problems/problem.ts'
 import { findKeyPlaces } from '../schema/key-places.ts'
-import { VERBS } from '../schema/request.ts'
+import { REQUEST_KEYS } from '../schema/request.ts'
 import type { AppliedSetting } from './set-value.ts'
 
 /**
@@ -52,4 +52,4 @@ export function explainMisplacedKey(
 const namePlace = (path: Path): string => (path.length === 1 ? 'the top level' : `\`${path.join('.')}\``)
 
 const isRequest = (value: JsonValue | undefined): boolean =>
-  isJsonObject(value) && Object.keys(VERBS).some((verb) => verb in value)
+  isJsonObject(value) && REQUEST_KEYS.some((key) => key in value)

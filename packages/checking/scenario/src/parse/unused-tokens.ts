@@ -4,6 +4,7 @@
  */
 
 import { asObject, type JsonValue } from '@fourtwelve/protocol'
+import { isRequestRow } from '../expand/rows.ts'
 import { listReaders } from '../model/hand-overs.ts'
 import type { Save } from '../model/request-template.ts'
 import type { Scenario } from '../model/scenario.ts'
@@ -21,10 +22,10 @@ export const listAt = (value: JsonValue | undefined, key: string): readonly Json
 /** `written` is the file before defaults were filled in, because an explicit `token: root` is no mistake. */
 export function findUnusedTokens({ clients }: Scenario, written: JsonValue): readonly Finding[] {
   return clients.flatMap((client, clientAt) => {
-    const writtenFlow = listAt(listAt(written, 'clients')[clientAt], 'flow')
+    const writtenFlow = listAt(listAt(written, 'clients')[clientAt], 'flow').map(asObject).filter(isRequestRow)
     const ofReaders = listReaders(client, clients).flatMap(({ flow }) => flow)
     return client.flow.flatMap(({ save, handOver }, savedAt) => {
-      const rootAt = writtenFlow.findIndex((request, at) => at > savedAt && asObject(request)['token'] === undefined)
+      const rootAt = writtenFlow.findIndex((request, at) => at > savedAt && request['token'] === undefined)
       if (rootAt < 0) return []
       const uses = [...client.flow.slice(savedAt + 1), ...(handOver === undefined ? [] : ofReaders)].flatMap(
         namesUsedBy,

@@ -7,12 +7,11 @@
 import { sampler, type Cluster } from '@fourtwelve/runtime-contract'
 import { dialectOf, micros, type Micros } from '@fourtwelve/protocol'
 import type { FinishedJob } from '../evaluate/jobs.ts'
-import type { Measurements } from '../evaluate/measurements.ts'
 import { findAwaited, findFirstWriter, listReaders, listWriters, measureLead } from '../model/hand-overs.ts'
 import type { ClientLoad, Scenario, Share } from '../model/scenario.ts'
 import type { ScheduledJob } from '../model/scheduled-job.ts'
 import { getWrittenName } from '../model/situation.ts'
-import { createMemory, type RunCounters } from '../requests/operation.ts'
+import { createMemory } from '../requests/operation.ts'
 import { initialValues, type SavedValues } from '../requests/request.ts'
 import { HandOver, type Reader } from './hand-overs.ts'
 import { pickTime, runJob, type JobDeps } from './job.ts'
@@ -32,10 +31,8 @@ const WHOLE: Share = { at: 0, of: 1 }
  */
 const COUNT_DIGITS = 12
 
-interface ClientDeps {
+interface ClientDeps extends JobDeps {
   readonly shared: SavedValues
-  readonly counters: RunCounters
-  readonly measurements: Measurements
   readonly onJob: (job: FinishedJob, waited: number) => void
 }
 
@@ -58,7 +55,7 @@ export function runClients(cluster: Cluster, scenario: ClientScenario, deps: Cli
   for (const { start } of runners) start()
 }
 
-interface RunnerDeps extends ClientDeps, JobDeps {
+interface RunnerDeps extends ClientDeps {
   readonly sessions: Sessions
   readonly readers: ReadonlyMap<ClientLoad, Reader>
 }
@@ -126,6 +123,7 @@ function createRunner(
       // The fields are copied one by one for speed: after a spread, V8 adds each further field on a slow path.
       session: routed.session,
       route: routed.route,
+      adapt: routed.adapt,
       load,
       nth: position,
       scheduled,

@@ -22,7 +22,9 @@ export const listPlannedFaults = ({ faults, steps }: Scenario): readonly ListedF
   ...faults.flatMap((row, at) =>
     (row.kind === 'once' ? [row.fault] : row.faults).map((fault) => ({ fault, row, path: `faults.${at}` })),
   ),
-  ...steps.flatMap((row, at) => (row.kind === 'fault' ? [{ fault: row.fault, row, path: `steps.${at}` }] : [])),
+  ...steps.flatMap((row, at) =>
+    row.kind === 'fault' ? [{ fault: row.fault, row, path: row.writtenAt ?? `steps.${at}` }] : [],
+  ),
 ]
 
 export const isRandomFault = (fault: PlannedFault): boolean =>

@@ -7,14 +7,17 @@ import { findFailureCause } from '../evaluate/failure-causes.ts'
 import { JobRecord } from '../evaluate/jobs.ts'
 import type { Measurements } from '../evaluate/measurements.ts'
 import { acceptsErrors, type FlowRequest } from '../model/request-template.ts'
-import type { ClientLoad } from '../model/scenario.ts'
+import type { ClientLoad, WaitStep } from '../model/scenario.ts'
 import type { OtherWrite, ScheduledJob } from '../model/scheduled-job.ts'
 import { runOperation, type RunCounters, type Session } from '../requests/operation.ts'
 import { expectationOf, requestOf, saveFrom, type SavedValues } from '../requests/request.ts'
 import { placeholdersIn, unsavedNames } from '../schema/placeholders.ts'
+import type { FaultRunner } from './faults.ts'
 import type { Handed, HandOver } from './hand-overs.ts'
+import { nodeOfRole } from './resolve-target.ts'
 import { fixJitters, sendOtherWrite } from './scheduled-requests.ts'
 import type { RoutedSession } from './sessions.ts'
+import { runWait } from './wait-steps.ts'
 
 export interface JobPlan extends RoutedSession {
   readonly load: ClientLoad
@@ -36,6 +39,7 @@ export interface JobPlan extends RoutedSession {
 export interface JobDeps {
   readonly counters: RunCounters
   readonly measurements: Measurements
+  readonly faults: FaultRunner
 }
 
 export const pickTime = (times: readonly Micros[] | undefined, draw: number): number =>
@@ -47,8 +51,8 @@ export const pickTime = (times: readonly Micros[] | undefined, draw: number): nu
  */
 export function runJob(
   cluster: Cluster,
-  { load, nth, due, saved, draw, gives, takes, scheduled, session, route }: JobPlan,
-  { counters, measurements }: JobDeps,
+  { load, nth, due, saved, draw, gives, takes, scheduled, session, route, adapt }: JobPlan,
+  { counters, measurements, faults }: JobDeps,
   done: (job: JobRecord | null) => void,
 ): void {
   const job = new JobRecord(load.name, nth, due ?? cluster.now(), scheduled !== undefined)
@@ -62,6 +66,7 @@ export function runJob(
   const next = (at: number): void => {
     const template = load.flow[at]
     if (template === undefined) return end(job)
+    if (template.waits !== undefined) return wait(template.waits, () => pauseAndSend(at, template))
     if (template.after === undefined || takes === null) return pauseAndSend(at, template)
     const since = cluster.now()
     takes.wait((handed) => {
@@ -72,6 +77,17 @@ export function runJob(
       pauseAndSend(at, template)
     })
   }
+  const wait = (waits: readonly WaitStep[], then: () => void, nth = 0): void => {
+    const step = waits[nth]
+    if (step === undefined) return then()
+    runWait(cluster, step, faults, ({ failure }) => {
+      // A wait that is over at once continues in a new event, so that a long list of waits cannot fill the stack.
+      if (failure === null) return cluster.after(micros(0), () => wait(waits, then, nth + 1))
+      job.explainFailure(failure)
+      job.failed()
+      end(job)
+    })
+  }
   const pauseAndSend = (at: number, template: FlowRequest): void => {
     if (unsavedNames(template, saved).length > 0) {
       job.failed()
@@ -79,7 +95,7 @@ export function runJob(
     }
     if (scheduled !== undefined) return sendAsScheduled(at, template)
     const pause = micros(template.pause + pickTime(template.longerPauses, draw))
-    const sender = load.hasShortestWaits === true ? fixJitters(session) : session
+    const sender = load.hasShortestWaits === true ? fixJitters(adapt(template)) : adapt(template)
     if (pause > 0) cluster.after(pause, () => send(at, template, sender))
     else send(at, template, sender)
   }
@@ -92,7 +108,9 @@ export function runJob(
     }
     const routed = { ...template, node: node ?? template.node }
     cluster.after(micros(Math.max(template.pause, notBefore - cluster.now())), () =>
-      write('before', () => send(at, routed, fixJitters(session, jitters), () => write('after', () => next(at + 1)))),
+      write('before', () =>
+        send(at, routed, fixJitters(adapt(template), jitters), () => write('after', () => next(at + 1))),
+      ),
     )
   }
   const handOver = ({ handOver: name = '', save }: FlowRequest, isSuccess: boolean): void => {
@@ -104,12 +122,13 @@ export function runJob(
     const expect = expectationOf(template, saved)
     const name = template.cluster ?? load.cluster
     const node = template.node ?? (load.retriesOnSameNode === true ? route(name) : null)
+    const role = template.node === null ? undefined : template.role
     let marks = NO_MARKS
     runOperation(
       cluster,
       counters,
       sender,
-      () => node ?? route(name),
+      () => (role === undefined ? null : nodeOfRole(role, cluster.state())) ?? node ?? route(name),
       request,
       (attempt) => (marks = measurements.attempt(load.name, attempt, { position: at, request, job })),
       (result) => {

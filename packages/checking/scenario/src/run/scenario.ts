@@ -129,7 +129,7 @@ function start(
 
   const shared = collectSharedValues(scenario, cluster.given)
   faults.start(scenario.faults)
-  runClients(cluster, scenario, { shared, counters, measurements, onJob }, ended)
+  runClients(cluster, scenario, { shared, counters, measurements, faults, onJob }, ended)
   runSteps(cluster, scenario, { shared, counters, measurements, faults }, (results) => {
     steps = results
     stepsEnded()

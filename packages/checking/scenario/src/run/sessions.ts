@@ -1,8 +1,11 @@
 /** The sessions of a client: what each remembers, and to which node it sends. */
 
+import type { ClientPolicy } from '@fourtwelve/client'
 import { activeNode, type Cluster } from '@fourtwelve/runtime-contract'
 import { clusterOf, getOrCreate, type ClusterName, type Dialect, type NodeId } from '@fourtwelve/protocol'
-import { resolvePolicy } from '../model/retry-override.ts'
+import { findSender, hasOwnRetries } from '../model/own-retries.ts'
+import type { FlowRequest } from '../model/request-template.ts'
+import { resolvePolicy, type Sender } from '../model/retry-override.ts'
 import type { ClientLoad } from '../model/scenario.ts'
 import { createMemory, createSession, type Session, type SessionMemory } from '../requests/operation.ts'
 
@@ -10,6 +13,8 @@ export interface RoutedSession {
   readonly session: Session
   /** Returns the node of a cluster for the next attempt. */
   readonly route: (cluster: ClusterName) => NodeId
+  /** Returns the session with the `mitigation` and the `retry` of a request, if the request has its own. */
+  readonly adapt: (request: FlowRequest) => Session
 }
 
 export interface Sessions {
@@ -29,16 +34,26 @@ export const usesProxy = ({ mitigation }: ClientLoad): boolean => mitigation.sta
 /** `proxy` is the memory of a Proxy that other clients use, too. */
 export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dialect, proxy?: SessionMemory): Sessions {
   const { sendsHigherIndex } = load
-  const preset = resolvePolicy(load, dialect)
-  const policy = sendsHigherIndex === true ? { ...preset, sendsHigherIndex } : preset
-  const shared = policy.index.kind === 'remember' && policy.index.sharedBy === 'all' ? (proxy ?? createMemory()) : null
-  const create = (name: string, stream: number): RoutedSession => ({
-    session: createSession(cluster, name, policy, {
-      memory: shared ?? createMemory(),
-      random: cluster.random(`client ${load.sessions === 1 ? load.name : `${load.name}-${stream + 1}`}`),
-    }),
-    route: createRoutes(cluster, load, stream),
-  })
+  const findPolicy = (sender: Sender): ClientPolicy => {
+    const preset = resolvePolicy(sender, dialect)
+    return sendsHigherIndex === true ? { ...preset, sendsHigherIndex } : preset
+  }
+  const policy = findPolicy(load)
+  const ownPolicies = new Map<FlowRequest, ClientPolicy>()
+  const shared = proxy ?? createMemory()
+  const isShared = ({ index }: ClientPolicy): boolean => index.kind === 'remember' && index.sharedBy === 'all'
+  const create = (name: string, stream: number): RoutedSession => {
+    const memory = createMemory()
+    const random = cluster.random(`client ${load.sessions === 1 ? load.name : `${load.name}-${stream + 1}`}`)
+    const open = (own: ClientPolicy): Session =>
+      createSession(cluster, name, own, { memory: isShared(own) ? shared : memory, random })
+    const session = open(policy)
+    const adapt = (request: FlowRequest): Session =>
+      hasOwnRetries(request)
+        ? open(getOrCreate(ownPolicies, request, () => findPolicy(findSender(load, request))))
+        : session
+    return { session, route: createRoutes(cluster, load, stream), adapt }
+  }
   if (load.sessions === null)
     return { count: 1, forFlow: (nth) => create(`${load.name}-${nth + 1}`, nth % STREAMS_MAX) }
   const { sessions: count } = load

@@ -3,15 +3,13 @@
  * The steps after a failed one run too, except requests with a value that was not saved.
  */
 
-import { activeNode, faultTarget, MAX_LAG, type Cluster } from '@fourtwelve/runtime-contract'
+import { faultTarget, type Cluster } from '@fourtwelve/runtime-contract'
 import {
   clusterOf,
-  formatDuration,
   isReadMethod,
   isSuccessStatus,
   micros,
   NO_MARKS,
-  seconds,
   textsOf,
   type ForwardCause,
   type JsonObject,
@@ -37,7 +35,8 @@ import {
 import { expectationOf, requestOf, saveFrom, type SavedValues } from '../requests/request.ts'
 import { unsavedNames } from '../schema/placeholders.ts'
 import { lastingOf, type LeaderRole, type Scenario, type Step } from '../model/scenario.ts'
-import { hasApplied, pollUntil, whenSettled } from './wait-until.ts'
+import { runWait } from './wait-steps.ts'
+import { whenSettled } from './wait-until.ts'
 import { adviseOnLostMajority, explainNewToken } from '../evaluate/explain-failure.ts'
 import type { Exchange } from '../evaluate/judge-read.ts'
 import { resolvePolicy } from '../model/retry-override.ts'
@@ -90,13 +89,6 @@ export interface StepReply {
   /** `staleReads` counts the attempts that were stale reads, because some clients retry a 404. */
   readonly staleReads: number
 }
-
-/** The time limit of `wait_until: applied`, which is twice the longest lag that a scenario can configure. */
-const APPLIED_TIMEOUT: Micros = micros(2 * MAX_LAG)
-/** The time limit of `wait_until: active`, which is enough for many elections. */
-const ACTIVE_TIMEOUT: Micros = seconds(300)
-/** A restarted node that has all entries gets this long to hear from the leader, which it may be cut off from. */
-const RECOVERY_TIMEOUT: Micros = seconds(5)
 
 export interface StepDeps {
   readonly shared: SavedValues
@@ -163,36 +155,12 @@ export function runSteps(
     }
     switch (step.kind) {
       case 'wait':
-        return cluster.after(step.for, () => end(`wait ${formatDuration(step.for)}`))
-      case 'wait-until-applied': {
-        const node = nodeOfRole(step.node, cluster.state())
-        if (node === null) return end(`wait until ${step.node} has caught up`, noNode(step.node))
-        const endWait = (problem: string | null): void =>
-          end(`wait until ${node} has caught up`, problem === null ? {} : failed(problem))
-        if (cluster.awaitApplied !== undefined) return cluster.awaitApplied(node, endWait)
-        const hasRecovered = (): boolean => !cluster.state().some((one) => one.node === node && one.isCatchingUp)
-        return pollUntil(cluster, hasApplied(cluster, node), APPLIED_TIMEOUT, (isApplied) =>
-          isApplied
-            ? pollUntil(cluster, hasRecovered, RECOVERY_TIMEOUT, () => endWait(null))
-            : endWait(notApplied(node)),
-        )
-      }
-      case 'wait-until-active': {
-        const action = `wait until ${step.node ?? 'a node'} is active`
-        const ofCluster = step.node === null ? undefined : clusterOf(step.node)
-        const isActive = (): boolean => {
-          const running = cluster.state().filter(({ node }) => !faults.isPaused(node))
-          const active = activeNode(running, ofCluster)
-          return active !== null && (step.node === null || step.node === active)
-        }
-        const state = step.node === null ? 'no node is active' : `${step.node} is not active`
-        return pollUntil(cluster, isActive, ACTIVE_TIMEOUT, (isFound) =>
-          end(
-            action,
-            isFound ? {} : failed(`${state} after ${formatDuration(ACTIVE_TIMEOUT)}`, explainOutage(step.node)),
-          ),
-        )
-      }
+      case 'wait-until-applied':
+      case 'wait-until-active':
+        return runWait(cluster, step, faults, ({ action, failure, lacksActiveNode }) => {
+          const cause = lacksActiveNode === true && step.kind !== 'wait' ? explainOutage(step.node) : null
+          end(action, failure === null ? {} : failed(failure, cause))
+        })
       case 'fault': {
         const fault = faults.inject(step.fault, lastingOf(step))
         const action = describeFault(step.fault, lastingOf(step))
@@ -303,6 +271,3 @@ const failed = (failure: string, cause: string | null = null): Partial<StepResul
   failures: [failure],
   cause,
 })
-
-const notApplied = (node: NodeId): string =>
-  `${node} has not caught up after ${formatDuration(APPLIED_TIMEOUT)}: is it killed or paused, or its link held or cut?`

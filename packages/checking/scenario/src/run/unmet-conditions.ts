@@ -227,7 +227,7 @@ function removeSpikes({ lag, ...scenario }: Scenario): Scenario {
 const removeRows = (scenario: Scenario, paths: readonly string[]): Scenario => ({
   ...scenario,
   faults: scenario.faults.filter((_, at) => !paths.includes(`faults.${at}`)),
-  steps: scenario.steps.filter((_, at) => !paths.includes(`steps.${at}`)),
+  steps: scenario.steps.filter((step, at) => step.kind !== 'fault' || !paths.includes(step.writtenAt ?? `steps.${at}`)),
 })
 
 export const nameRepeatedFault = (row: RepeatedFault, fault: PlannedFault): string =>

@@ -45,6 +45,15 @@ export const duration: z.ZodType<Micros> = union([durationText, zero], (value) =
   return { error: 'must be a duration such as 250ms or 1m30s' }
 })
 
+const DURATIONS_MAX = 100
+const oneDuration = duration.transform((time): readonly Micros[] => [time])
+const durationList = z.array(duration).min(1).max(DURATIONS_MAX)
+
+/** Accepts one duration, or a list from which each job takes one. */
+export const durations: z.ZodType<readonly Micros[]> = union<readonly Micros[]>([oneDuration, durationList], (value) =>
+  Array.isArray(value) ? durationList : oneDuration,
+)
+
 export const signedDuration: z.ZodType<Micros> = union<Micros>([signedText(), zero], (value) => {
   if (value === 0) return zero
   if (typeof value === 'number') return missingUnit(value)

@@ -28,7 +28,7 @@ import { lagModel } from './lag.ts'
 import type { SchemaContext } from './context.ts'
 import { addIssue, jsonValue, strictObject } from './strict-object.ts'
 import { linkTarget, nodeTarget } from './targets.ts'
-import { parseWith, union, unionByTag, type UnionError, unionMembers } from './union.ts'
+import { parseWith, union, unionByTag, type UnionError } from './union.ts'
 
 export interface FaultFields {
   readonly name: FaultName
@@ -246,14 +246,14 @@ export const faultSteps = (all: readonly FaultFields[]): Readonly<Record<string,
     }),
   )
 
-/** Returns the schema `others` of a step, extended by steps such as `crash: n1`. */
-export function allowCrashStep(others: z.ZodType<Step>, all: readonly FaultFields[]): z.ZodType<Step> {
-  const crash = faultStep(findCrash(all), CRASH)
-  const members = (unionMembers(others) ?? []) as readonly z.ZodType<Step>[]
-  return union([...members, crash], (value) => (isMapping(value) && Object.hasOwn(value, CRASH) ? crash : others))
-}
+/** Returns the schema of a step such as `crash: n1`, by its key. */
+export const crashStep = (all: readonly FaultFields[]): Readonly<Record<string, z.ZodType<Step>>> => ({
+  [CRASH]: faultStep(findCrash(all), CRASH),
+})
 
 const stepKey = (name: FaultName): string => name.replaceAll('-', '_')
+
+export const FAULT_STEP_KEYS: readonly string[] = [...FAULT_NAMES.map(stepKey), CRASH]
 
 /**
  * Returns what a fault's key holds in a step: `true` in `backup: true`, the target in `kill: n1`, a parameter in

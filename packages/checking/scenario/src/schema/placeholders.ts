@@ -80,6 +80,18 @@ export function fillObject(value: JsonObject, saved: ReadonlyMap<string, JsonVal
   return filled
 }
 
+/** Returns the text from which `fillPlaceholders` makes exactly `text`. */
+export const escapePlaceholders = (text: string): string => text.replace(PLACEHOLDER, (found) => `$${found}`)
+
+export const escapeObject = (value: JsonObject): JsonObject =>
+  Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, escapeValue(inner)]))
+
+function escapeValue(value: JsonValue): JsonValue {
+  if (typeof value === 'string') return escapePlaceholders(value)
+  if (isList(value)) return value.map(escapeValue)
+  return value === null || typeof value !== 'object' ? value : escapeObject(value)
+}
+
 function savedValue(saved: ReadonlyMap<string, JsonValue>, name: string): JsonValue {
   const value = saved.get(name)
   if (value === undefined) throw new Error(`"${name}" is not saved: save it in an earlier step`)

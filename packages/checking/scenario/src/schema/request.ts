@@ -24,6 +24,9 @@ export const VERBS: Readonly<Record<Verb, Method>> = {
 }
 export type Verb = 'get' | 'list' | 'post' | 'put' | 'patch' | 'delete'
 
+/** A request in `steps` or in a flow has exactly one of these keys. */
+export const REQUEST_KEYS: readonly string[] = [...Object.keys(VERBS), 'login']
+
 const PATH_LENGTH_MAX = 2_048
 
 export const requestPath: z.ZodType<string, string> = z
@@ -43,7 +46,7 @@ export const note: z.ZodOptional<z.ZodString> = z
 
 const pathKey = requestPath.optional().describe('Path of the request, without /v1/.')
 
-/** Returns the schemas of a request's keys. An object schema that uses them must also have `.meta(ONE_VERB)`. */
+/** Returns the schemas of the keys that make up a `RequestTemplate`. */
 export function requestShape(context: SchemaContext): RequestShape {
   return {
     get: pathKey,
@@ -59,7 +62,9 @@ export function requestShape(context: SchemaContext): RequestShape {
     body: jsonObject.optional().describe('The JSON body. Write `${name}` to insert a saved value.'),
     token: identifier
       .optional()
-      .describe('The token to send: the name of a saved token, `root` (the default), or `none` for no token.'),
+      .describe(
+        'The token to send: a saved name, `root`, or `none`. Default: the token of the last `login`, or else `root`.',
+      ),
     index: z
       .union([identifier, z.array(identifier).max(INDEXES_MAX)], { error: 'must be a saved name or a list of them' })
       .optional()
@@ -110,11 +115,6 @@ export type RequestShape = {
 }
 type OptionalPath = z.ZodOptional<z.ZodType<string>>
 
-/** Makes the JSON Schema require exactly one of `get`, `post` and the other verbs. */
-export const ONE_VERB: { oneOf: { required: string[] }[] } = {
-  oneOf: Object.keys(VERBS).map((verb) => ({ required: [verb] })),
-}
-
 /** The request in a parsed mapping, which has exactly one verb. */
 export function requestTemplate(raw: RawRequest): RequestTemplate {
   const verb = VERB_ORDER.find((key) => raw[key] !== undefined)
@@ -136,7 +136,7 @@ export function requestTemplate(raw: RawRequest): RequestTemplate {
   }
 }
 
-export type RawRequest = z.output<z.ZodObject<RequestShape>>
+type RawRequest = z.output<z.ZodObject<RequestShape>>
 
 const VERB_ORDER: readonly Verb[] = ['get', 'list', 'post', 'put', 'patch', 'delete']
 

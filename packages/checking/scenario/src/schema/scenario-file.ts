@@ -169,7 +169,7 @@ export function scenarioSchema(context: SchemaContext): z.ZodType<Scenario> {
       ...(raw.skip_idle_time === false ? { skipsIdleTime: false } : {}),
       given: raw.given ?? NOTHING_GIVEN,
       values: raw.values ?? {},
-      steps: raw.steps ?? [],
+      steps: raw.steps?.filter((one) => one !== null) ?? [],
       clients: raw.clients ?? [],
       faults: raw.faults ?? [],
       expect: raw.expect ?? NO_EXPECTATION,

@@ -12,7 +12,7 @@ import {
 } from '@fourtwelve/protocol'
 import { joinErrors } from '../evaluate/check-reply.ts'
 import type { RequestTemplate } from '../model/request-template.ts'
-import type { Given, Scenario } from '../model/scenario.ts'
+import { listWrittenRequests, type Given, type Scenario } from '../model/scenario.ts'
 import { collectSharedValues, requestOf, saveFrom } from '../requests/request.ts'
 import { namesUsedBy, unsavedNames } from '../schema/placeholders.ts'
 
@@ -48,11 +48,12 @@ export function givenRequests(given: Given, values: Scenario['values'] = {}): re
     source: value,
     complete: (_, token) => receive(vaultRequest('POST', path, { token, body: { kind: 'json', value } })),
   })
+  const ofRoles = requests.length - listWrittenRequests(given).length
   const send = (template: Given['requests'][number], at: number): GivenRequest => {
     const usesNames = namesUsedBy(template).length > 0
     return {
       ...template,
-      key: `given.requests.${at}`,
+      key: template.role === undefined ? `given.requests.${at - ofRoles}` : `given.approles.${template.role}`,
       source: usesNames ? values : {},
       complete(earlier, rootToken) {
         const before = { ...given, requests: usesNames ? requests.slice(0, at) : [] }
@@ -120,8 +121,16 @@ export function checkGivenReplies(
 }
 
 /** Returns how to correct a path that Vault does not know, or null if Vault's reason is not about the path. */
-function findPathFix(path: string, reason: string, requests: readonly Pick<GivenRequest, 'path'>[]): string | null {
+function findPathFix(
+  path: string,
+  reason: string,
+  requests: readonly Pick<GivenRequest, 'key' | 'path'>[],
+): string | null {
   if (reason.startsWith('no handler for route')) return enableFirst(path)
+  const enabling = requests.find((request) => request.path === path)?.key ?? ''
+  const [, section] = /^given\.(users|approles)/.exec(enabling) ?? []
+  if (reason.includes('path is already in use') && section !== undefined)
+    return `remove this request, because \`${section}\` enables that auth method`
   if (!reason.startsWith('Invalid path for a versioned K/V')) return null
   const created = requests.flatMap((request) => /^sys\/mounts\/(.+?)\/?$/.exec(request.path)?.[1] ?? [])
   const mount = ['secret', ...created].find((name) => path.startsWith(`${name}/`))

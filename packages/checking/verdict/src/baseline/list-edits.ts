@@ -13,7 +13,7 @@ const VALUE_LENGTH_MAX = 32
 const PUBLIC = {
   file: 'name dialect seed duration cooldown topology lag network disk server cores active_busy client balancing platform faults --mitigation',
   client: 'arrival sessions flows_max cluster routing client mitigation retry',
-  request: 'node cluster pause wait forward inconsistent wrap_ttl hand_over after',
+  request: 'node cluster pause wait wait_until repeat mitigation retry forward inconsistent wrap_ttl hand_over after',
 }
 
 /** These keys are listed last, because no job depends on them. */

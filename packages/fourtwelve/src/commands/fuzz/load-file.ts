@@ -2,6 +2,7 @@
 
 import { asObject, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import {
+  expandFile,
   findIgnoredFeatures,
   findProgramWarnings,
   findStorageWarnings,
@@ -61,7 +62,8 @@ export function loadFile(path: string, set: readonly Setting[], readText: ReadTe
   } catch (error) {
     throw error instanceof GivenError ? new UserError(error.message) : error
   }
-  const value = readScenarioValue('text' in read ? read.text : '', set)
+  // The fuzzer chooses the node of each request and removes requests, so each needs an entry of its own.
+  const value = asObject(expandFile(readScenarioValue('text' in read ? read.text : '', set)).plain)
   // The runs use fake cryptography.
   const { lag: ownLag, crypto: _, ...file } = resolveTraces(value, dirname(path))
   const name = scenario.name.replaceAll(/[^\w-]+/g, '-')

@@ -5,6 +5,7 @@
 
 import { sumBy } from '@fourtwelve/protocol'
 import { formatScreen, PLAIN, textWidth, wrapText, type Screen, type Section, type TextStyle } from '@fourtwelve/text'
+import type { Folded } from './fold-steps.ts'
 
 /**
  * The number of lines that the output may use. A standard terminal has 24 lines, and the shell's prompt takes the last
@@ -63,7 +64,7 @@ const ALL_STEPS_MAX = 40
  * Formats all steps of a short file. Of a longer one, it shows the steps that `isKept` selects, and fills the rest of
  * `room` with the steps that lead up to the first of them, or else with the last steps, which have the result.
  */
-export function fitStepRows<Step extends { readonly step: number }>(
+export function fitStepRows<Step extends Folded<{ readonly step: number }>>(
   steps: readonly Step[],
   { room, isKept }: { readonly room: number; readonly isKept: (step: Step) => boolean },
   format: (steps: readonly Step[]) => Section,
@@ -78,13 +79,16 @@ export function fitStepRows<Step extends { readonly step: number }>(
   let context = Math.max(least, Math.min(end, room - 1 - format(select(0)).length))
   while (context > least && format(select(context)).length >= room) context -= 1
   const shown = select(context)
-  const numbers = shown.map(({ step }) => step)
-  const ranges = numbers.map((number, at) => {
-    const [follows, goesOn] = [numbers[at - 1] === number - 1, numbers[at + 1] === number + 1]
-    return follows ? (goesOn ? '' : ` to ${number}`) : `${at === 0 ? '' : ', '}${number}`
+  const findEnd = (one: Step | undefined): number | undefined => one?.fold?.last.step ?? one?.step
+  const ranges = shown.map((one, at) => {
+    const last = findEnd(one) ?? one.step
+    const [follows, goesOn] = [findEnd(shown[at - 1]) === one.step - 1, shown[at + 1]?.step === last + 1]
+    const ending = goesOn || (!follows && last === one.step) ? '' : ` to ${last}`
+    return `${follows ? '' : `${at === 0 ? '' : ', '}${one.step}`}${ending}`
   })
-  const which = `step${shown.length === 1 ? '' : 's'} ${ranges.join('')}`
-  const note = wrapText(`(${which} of ${steps.length}; --verbose shows all)`, textWidth(style, 2))
+  const total = steps.length + sumBy(steps, ({ fold }) => (fold === undefined ? 0 : fold.rows * fold.times))
+  const which = `step${shown.length === 1 && shown[0]?.fold === undefined ? '' : 's'} ${ranges.join('')}`
+  const note = wrapText(`(${which} of ${total}; --verbose shows all)`, textWidth(style, 2))
   return [...format(shown), ...note.map((line) => style.dim(`  ${line}`))]
 }
 

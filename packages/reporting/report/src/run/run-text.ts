@@ -29,7 +29,7 @@ import { findRepeatCommand, listDecisiveJobs, listHarm, type RunReport } from '@
 import { suggestRetries } from './retries-hint.ts'
 import { compareCommand, type ReproOptions } from '../repro-command.ts'
 import { describeRun, summarizeClients } from './run-summary.ts'
-import { fitSteps, needsAttention, stepsTable } from './steps-table.ts'
+import { fitSteps, foldEqualSteps, needsAttention, stepsTable } from './steps-table.ts'
 import { conditionLines, invariantLines, runSummary, violationLines } from './verdict-text.ts'
 import { listTokens } from './step-data.ts'
 import { formatFirstJob, formatUnluckyJob, type WrongJob } from './wrong-job.ts'
@@ -89,7 +89,7 @@ export function runText(report: RunReport, options: RunTextOptions): string {
   const shown = title.slice(0, QUESTION_LINES_MAX)
   if (title.length > shown.length) shown.push(truncate(`${shown.pop()} …`, textWidth(style)))
   const answer = formatAnswer(report, options, style)
-  const reserved = Math.min(STEP_LINES_MIN, stepsTable(run.steps, style).length + 1)
+  const reserved = Math.min(STEP_LINES_MIN, stepsTable(foldEqualSteps(run.steps), style).length + 1)
   const results = [
     { rank: 3, format: (room: number) => summarizeClients(report, Math.min(room, CLIENT_LINES_MAX), style) },
     { rank: 5, format: (room: number) => fitSteps(run.steps, room, style) },
@@ -215,7 +215,9 @@ export function runLine(report: RunReport, options: RunLineOptions): string {
   const failed = run.steps.filter(needsAttention)
   const { warnings, notes, verdict } = formatResult(report.result, '', inner)
   const evidence = [
-    ...(options.showsSteps === true ? stepsTable(run.steps, inner) : fitSteps(failed, JOB_LINES_MAX, inner)),
+    ...(options.showsSteps === true
+      ? stepsTable(foldEqualSteps(run.steps), inner)
+      : fitSteps(failed, JOB_LINES_MAX, inner)),
     ...formatViolations(report, inner),
     ...formatJob(report, options, JOB_LINES_MAX, inner),
     ...(hasChanges(report.baseline) ? formatChanges(report.baseline, inner, { room: 0 }) : []),

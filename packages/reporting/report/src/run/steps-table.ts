@@ -1,11 +1,19 @@
 /** The steps of a run as a table. Notes, warnings and failures of a step are below its row. */
 
-import { describeResponse, formatDuration, isBehind, isSuccessStatus, type Micros } from '@fourtwelve/protocol'
+import {
+  describeResponse,
+  formatDuration,
+  isBehind,
+  isSuccessStatus,
+  milliseconds,
+  type Micros,
+} from '@fourtwelve/protocol'
 import type { StepResult } from '@fourtwelve/scenario'
 import { count, truncate, type Paint, type TextStyle } from '@fourtwelve/text'
 import { fits, shownColumns, textTable, type Cell, type Column, type Row } from '@fourtwelve/text/table'
 import { describeMissedLimit } from '@fourtwelve/verdict'
 import { fitStepRows } from './fit-screen.ts'
+import { describeFold, foldSteps, type Folded } from './fold-steps.ts'
 import { formatData } from './step-data.ts'
 
 /** A response is cut to this many characters. */
@@ -31,11 +39,26 @@ const isInDoubt = (step: StepResult): boolean => step.missedLimit != null
 export const needsAttention = (step: StepResult): boolean =>
   step.verdict === 'fail' || step.verdict === 'inconclusive' || isInDoubt(step) || listMarks(step).length > 0
 
+/** Durations below this one count as equal, because those of a live run always differ a little. */
+const QUICK: Micros = milliseconds(50)
+
+/** Folds the steps that differ only in their time, their log position, and a similar duration. */
+export const foldEqualSteps = (steps: readonly StepResult[]): readonly Folded<StepResult>[] =>
+  foldSteps(steps, ({ step: _, at: _at, reply, ...rest }) => {
+    if (reply === null) return rest
+    const { applied: _a, required: _r, operation: _o, body: _b, took, ...shown } = reply
+    return [rest, shown, Math.round(Math.log2(Math.max(took, QUICK)))]
+  })
+
 /**
  * Returns no lines if there are no steps. On a narrow terminal, the reasons for rejections are below the rows. With
  * `tokens`, the table also shows the data that each step has read, and hides those tokens in it.
  */
-export function stepsTable(steps: readonly StepResult[], style: TextStyle, tokens?: readonly string[]): string[] {
+export function stepsTable(
+  steps: readonly Folded<StepResult>[],
+  style: TextStyle,
+  tokens?: readonly string[],
+): string[] {
   if (steps.length === 0) return []
   const clients = new Set(steps.flatMap(({ reply }) => (reply === null ? [] : [reply.client])))
   const rowsWith = (options: Omit<RowOptions, 'withClient'>): readonly Row[] =>
@@ -51,7 +74,8 @@ export function stepsTable(steps: readonly StepResult[], style: TextStyle, token
 }
 
 /** Formats the steps for `room` lines. A table that is too long loses its notes, and then as `fitStepRows` decides. */
-export function fitSteps(steps: readonly StepResult[], room: number, style: TextStyle): readonly string[] {
+export function fitSteps(all: readonly StepResult[], room: number, style: TextStyle): readonly string[] {
+  const steps = foldEqualSteps(all)
   const whole = stepsTable(steps, style)
   if (whole.length <= room) return whole
   return fitStepRows(steps, { room, isKept: needsAttention }, (shown) => formatBriefSteps(shown, style), style)
@@ -62,7 +86,7 @@ const RESPONSE_COLUMN = 5
 const RESPONSE_MIN = 16
 
 /** Gives each step one line, with as much of its error as fits. Marks, warnings and failures are below the rows. */
-function formatBriefSteps(steps: readonly StepResult[], style: TextStyle): readonly string[] {
+function formatBriefSteps(steps: readonly Folded<StepResult>[], style: TextStyle): readonly string[] {
   const columns = COLUMNS.slice(0, RESPONSE_COLUMN + 1)
   const createRows = (width: number): readonly Row[] =>
     steps.map((step) => {
@@ -97,8 +121,8 @@ interface RowOptions {
   readonly isNarrow: boolean
 }
 
-function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: TextStyle): Row {
-  const { at, action, note, reply, failures, cause = null, missedLimit = null } = step
+function rowOf(step: Folded<StepResult>, { withClient, isNarrow }: RowOptions, style: TextStyle): Row {
+  const { at, action, note, reply, failures, cause = null, missedLimit = null, fold } = step
   const error = reply?.reason ?? ''
   const took: Micros | null = reply?.took ?? null
   const cells: readonly Cell[] = [
@@ -122,6 +146,7 @@ function rowOf(step: StepResult, { withClient, isNarrow }: RowOptions, style: Te
       ...failures.map((failure) => ({ text: `✗ ${failure}`, paint: style.red })),
       ...(missedLimit === null ? [] : [{ text: describeMissedLimit(missedLimit), paint: style.yellow }]),
       ...(cause === null ? [] : [{ text: cause }]),
+      ...(fold === undefined ? [] : [{ text: `${describeFold(fold)}, until ${formatDuration(fold.last.at)}` }]),
     ],
   }
 }

@@ -141,7 +141,10 @@ export async function requireNodes(
     ...steps.map((step) => ('node' in step ? step.node : null)),
     ...clients.flatMap(({ routing, flow }) => [
       routing.kind === 'node' ? routing.node : null,
-      ...flow.map(({ node }) => node),
+      ...flow.flatMap(({ node, role, waits = [] }) => [
+        role ?? node,
+        ...waits.map((one) => ('node' in one ? one.node : null)),
+      ]),
     ]),
   ])
   const known = ['active', ...nodes.map(({ node }) => node)]
