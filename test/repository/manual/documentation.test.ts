@@ -324,10 +324,6 @@ const TABLES: Readonly<Record<string, Table>> = {
   'response keys': keyTable('properties', 'steps', 'items', 'anyOf', '0', 'properties', 'expect', 'anyOf', '1'),
   'client keys': omitImported(CLIENT_KEYS),
   'imported client keys': selectImported(CLIENT_KEYS),
-  'flow keys': keyTable('properties', 'clients', 'items', 'properties', 'flow', 'items', 'anyOf', '0').filter(
-    ([key, meaning], at) =>
-      at === 0 || (meaning !== '' && !REQUEST_KEYS.some((row) => row[0] === key && row[1] === meaning)),
-  ),
   'server keys': keyTable('properties', 'server'),
   'run keys': keyTable('properties', 'expect'),
   metrics: [['Metric', 'Meaning'], ...Object.entries(METRICS).map(([name, { help }]) => [code(name), help])],

@@ -149,7 +149,6 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   [
     'duration: 1s\nclients:\n  - { name: a, sessions: 1, arrival: { rate: 5/day }, flow: [{ wait: 1s }] }\n  - { sessions: 1, flow: [{ get: x }] }',
     'f.yaml:8:46: clients.0.arrival.rate: must be a rate such as 200/s, 10/min or 30/h, not "5/day"',
-    'f.yaml:8:62: clients.0.flow.0: a flow has no `wait`: add `pause` to the request that should wait, as in { get: PATH, pause: 2s }',
     'f.yaml:9:5: clients.1.name: missing',
     'f.yaml:9:5: clients.1.arrival: missing',
   ],
@@ -226,12 +225,11 @@ describe('an error has a line, a column and an explanation', () => {
   })
 
   const STEP_CASES: readonly (readonly [step: string, ...lines: string[]])[] = [
-    ['5', `: must be a mapping with one of get, list, post, put, patch, delete, wait, wait_until, ${FAULT_STEPS}`],
-    ['{ node: n1 }', `: must have one of get, list, post, put, patch, delete, wait, wait_until, ${FAULT_STEPS}`],
+    ['5', `: must be a mapping with one of get, list, post, put, patch, delete, login, wait, wait_until, ${FAULT_STEPS}, steps`],
+    ['{ node: n1 }', `: must have one of get, list, post, put, patch, delete, login, wait, wait_until, ${FAULT_STEPS}, steps`],
     ['{ gett: x, node: n1 }', ': unknown key "gett" (did you mean "get"?)'],
     ['{ get: x, put: y, node: n0 }', ': `get` and `put` exclude each other: remove one'],
     ['{ wait: 5s, get: y, node: n0 }', ': `get` and `wait` exclude each other: remove one'],
-    ['{ get: x }', '.node: missing'],
   ]
   test.each(STEP_CASES)('the step %s', (step, ...texts) => {
     const lines = texts.map((text) => `f.yaml:3:5: steps.0${text}`)

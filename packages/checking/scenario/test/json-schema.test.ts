@@ -29,6 +29,7 @@ faults:
 steps:
   - { get: sys/health, node: active, expect: 200 }
   - { wait_until: active, node: n0 }
+  - { repeat: 2, steps: [{ login: alice, pause: 1s }, { get: x, repeat: 2, retry: { max: 1 } }, { wait: 1s }] }
   - { lag: 1s, link: active->n1, for: 1s }
   - { spike: n0->n1, add: 1s, for: 1s }
   - { cut: n0->n1, one_way: true }
@@ -62,7 +63,8 @@ describe('the schema rejects', () => {
     ['an unknown key', { nodez: 1 }],
     ['a step without a verb', { steps: [{ node: 'n0' }] }],
     ['a step with two verbs', { steps: [{ ...step, put: 'y' }] }],
-    ['a step without a node', { steps: [{ get: 'x' }] }],
+    ['a step with a verb and a login', { steps: [{ ...step, login: 'y' }] }],
+    ['a group without a number', { steps: [{ steps: [step] }] }],
     ['a bare number as a time', { lag: 5 }],
     ['a time without a unit', { cooldown: '5' }],
     ['a client without an arrival', { clients: [{ name: 'a', sessions: 1, flow: [{ get: 'x' }] }] }],

@@ -27,9 +27,9 @@ describe('a key that belongs elsewhere', () => {
     [withClient('retry: { zzz: 30ms }'), 'use waits, max, min, factor, max_wait, on'],
     [withClient('expect: 200'), 'move it to `clients.0.flow.N.expect`'],
     [withClient('expect: { thresholds: {} }'), 'move it to the top level'],
-    [withClient('', 'mitigation: go'), 'move it to `clients.0.mitigation`'],
+    [withClient('', 'routing: random'), 'move it to `clients.0.routing`'],
     [withClient('', 'status: 200'), 'move it to `clients.0.flow.0.expect.status`'],
-    [withClient('', 'policies: [a]'), 'move it to `given.users.NAME.policies`, or put it into `body`'],
+    [withClient('', 'policies: [a]'), 'move it to `given.users.NAME.policies` or `given.approles.NAME.policies`, or put it into `body`'],
   ])('%s: %s', (added, advice) => {
     expect(problemLines(LEAST + added).map((line) => line.replace(/.*unknown key "\S+": /, ''))).toEqual([advice])
   })

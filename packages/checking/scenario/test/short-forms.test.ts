@@ -174,7 +174,7 @@ describe.each(BOTH)('in %s', (_, write) => {
     const rows = `{ login: ci }, { wait: 100ms }, { wait_until: applied, node: n1 }, { wait: 1s }, { ${READ}, node: n1 }`
     const { calls, replies } = simulateText(write(rows, 'lag: 500ms'))
     expect(replies.map(({ status }) => status)).toEqual([200, 200])
-    expect(Math.floor((calls[1].at - calls[0].at) / 100_000)).toBe(15)
+    expect(Math.floor((calls[1].t - calls[0].t) / 100_000)).toBe(15)
   })
 
   test('`active` and `standby` follow a failover', () => {
@@ -211,6 +211,7 @@ describe.each(BOTH)('in %s', (_, write) => {
 test.each([
   [inSteps(`{ ${READ}, pause: [1s, 2s] }`), /steps run only once: write one duration, such as 1s/],
   [inSteps(`{ ${READ}, after: x }`), /hand-overs connect the jobs of `clients`/],
+  [inSteps(`{ login: ci }, { ${READ} }`, 'lag: 1s'), /steps\.1: every step goes to the active node, which has no lag/],
   [inFlow('{ kill: n1 }'), /`kill` is a fault, which a job cannot inject/],
   [inFlow('{ pause: 1s }'), /rename it to `wait`/],
   [inFlow('{ wait: 1s }'), /a flow needs a request/],
@@ -239,7 +240,7 @@ test('a fault of the steps keeps the path that --set takes', () => {
 
 test("a wait after a job's last request delays the next job of a closed loop", () => {
   const { calls } = simulateText(inFlow(`{ ${READ} }, { wait: 300ms }`, '', 'arrival: { closed: true, think: 100ms }'))
-  expect(calls.map(({ at }) => at - calls[0].at)).toEqual([0, 400_000, 800_000])
+  expect(calls.map(({ t }) => t - calls[0].t)).toEqual([0, 400_000, 800_000])
 })
 
 test('a wait in a flow adds to each value of a list of pauses', () => {

@@ -113,12 +113,15 @@ export function row<Row>(
   const requests = Object.fromEntries(REQUEST_KEYS.map((key) => [key, request]))
   const kinds: Readonly<Record<string, Parsed>> = { ...requests, ...waitSchemas(context), ...others }
   const pausedRequest = unionByKey(requests, misplaced)
+  const otherKind = unionByKey(kinds)
   const select = (byKey: Parsed, group?: Parsed): Parsed =>
     union([...((unionMembers(byKey) ?? []) as readonly Parsed[]), ...Object.values(unlisted)], (value) => {
       if (!isMapping(value)) return byKey
       const has = (key: string): boolean => Object.hasOwn(value, key)
       // Beside a verb, `pause` is the wait before the request, and not the fault of that name.
       if (REQUEST_KEYS.some(has)) return has('pause') ? pausedRequest : byKey
+      // A key that is misplaced on a request, such as `after`, can be a parameter of a fault.
+      if (Object.keys(others).some(has)) return otherKind
       // A group's list may have a wrong name, such as `flow`.
       if (has('repeat') && !Object.keys(kinds).some(has) && Object.values(value).some(Array.isArray))
         return group ?? { error: NESTED }
