@@ -5,7 +5,6 @@
 
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { IS_LONG } from '../../kit/long-tests.ts'
 import { FIRST_SEED, IS_SEARCH, runs } from '../../kit/random-runs.ts'
 import { lacks } from '../../kit/skip.ts'
 import { extendTimeout } from '../../kit/timeouts.ts'
