@@ -155,4 +155,4 @@ export {
 } from './schema/condition-bounds.ts'
 export { expandFile } from './expand/expand-file.ts'
 export { isRequestRow } from './expand/rows.ts'
-export { dropOwnRetries, findSender, hasOwnRetries } from './model/own-retries.ts'
+export { dropOwnPolicies, findSender, hasOwnPolicy } from './model/request-policy.ts'

@@ -5,7 +5,7 @@
 
 import { micros, MICROS_PER_SECOND, milliseconds, seconds, sumBy } from '@fourtwelve/protocol'
 import { constantLag } from '@fourtwelve/runtime-contract'
-import { DEFAULT_DELAYS, dropOwnRetries, findJobRate, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { DEFAULT_DELAYS, dropOwnPolicies, findJobRate, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { checkLiveTime, runLive } from './live-run.ts'
 
 /** The warm-up has a lag, so that it also runs the code for 412s and for forwarding. */
@@ -30,7 +30,7 @@ export async function warmUp(
     sessions: Math.ceil(SESSIONS / clients.length),
     flowsMax: null,
     retry: { ...client.retry, max: 0 },
-    flow: dropOwnRetries(client.flow).map(({ waits: _, ...request }) => ({
+    flow: dropOwnPolicies(client.flow).map(({ waits: _, ...request }) => ({
       ...request,
       pause: NO_TIME,
       longerPauses: [],

@@ -5,7 +5,7 @@
 
 import { asObject, getOrCreate, micros, milliseconds, type Micros } from '@fourtwelve/protocol'
 import {
-  dropOwnRetries,
+  dropOwnPolicies,
   listChain,
   type ClientLoad,
   type FlowRequest,
@@ -93,7 +93,7 @@ function goesWrong({ reader, read, writer, write }: Pair, scenario: Scenario, la
   const serving = sendToStandby({ ...scenario, steps: [] })
   const tested = [reader, ...listChain(reader, scenario.clients)]
   const jobs = scenario.clients.flatMap((original): readonly Job[] => {
-    const flow = dropOwnRetries(original.flow).map((request, at): FlowRequest => {
+    const flow = dropOwnPolicies(original.flow).map((request, at): FlowRequest => {
       const isRoot = original === reader && at === read && hasNewToken(request)
       return { ...request, node: null, cluster: null, forward: false, token: isRoot ? { kind: 'root' } : request.token }
     })

@@ -6,7 +6,7 @@
 import { getOrCreate, isReadMethod, micros, nodeId, sharesKey } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import {
-  dropOwnRetries,
+  dropOwnPolicies,
   findAwaited,
   findFirstWriter,
   isBuiltFrom,
@@ -264,7 +264,7 @@ export function sendToStandby(scenario: Scenario): Scenario {
     clients: clients.map((client) => ({
       ...client,
       mitigation: 'none',
-      flow: dropOwnRetries(client.flow).map((request) => {
+      flow: dropOwnPolicies(client.flow).map((request) => {
         const cluster = request.cluster ?? client.cluster
         const node = request.node ?? (withStandbys.has(cluster) ? nodeId(1, cluster) : null)
         return { ...request, forward: false, node }

@@ -3,7 +3,7 @@
 import { listWaits } from '@fourtwelve/client'
 import { dialectOf, micros, sumBy } from '@fourtwelve/protocol'
 import { hasUpperEnd, type Distribution, type FaultName } from '@fourtwelve/runtime-contract'
-import { hasOwnRetries, resolvePolicy, type ClientLoad, type FaultRow, type Scenario } from '@fourtwelve/scenario'
+import { hasOwnPolicy, resolvePolicy, type ClientLoad, type FaultRow, type Scenario } from '@fourtwelve/scenario'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { findJobTime } from './arrivals.ts'
 import { findSharedReads, listFixedPaths } from './dependencies.ts'
@@ -200,7 +200,7 @@ export const OWN_RETRIES: KeyRule = {
   key: 'retry',
   use: 'gives one request of a flow other retries than its client has',
   applies: ({ scenario }) =>
-    scenario.clients.some((client) => client.flow.some(hasOwnRetries) && !followsActiveNode(client)),
+    scenario.clients.some((client) => client.flow.some(hasOwnPolicy) && !followsActiveNode(client)),
 }
 
 export const WAIT_UNTIL: KeyRule = {

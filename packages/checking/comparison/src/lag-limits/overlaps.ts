@@ -1,7 +1,7 @@
 /** Finds out whether jobs conflict if they overlap, and at which lag they can overlap. */
 
 import { micros, milliseconds, sum, type Micros } from '@fourtwelve/protocol'
-import { dropOwnRetries, findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
+import { dropOwnPolicies, findFirstWriter, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findGap, findJobTime, listJobs } from './arrivals.ts'
 import { listFixedPaths, listLinkedClients, listNeededClients } from './dependencies.ts'
 import { planControl, type FoundLimit, type LimitSearch, type ScheduleTest } from './limit-test.ts'
@@ -65,7 +65,7 @@ export async function conflictsWithItself(workload: Scenario, own: ClientLoad, {
   const clients = listLinkedClients(workload, [own]).map((one): ClientLoad => ({
     ...one,
     mitigation: 'none',
-    flow: dropOwnRetries(one.flow).map((request) => ({ ...request, pause: micros(0), longerPauses: undefined })),
+    flow: dropOwnPolicies(one.flow).map((request) => ({ ...request, pause: micros(0), longerPauses: undefined })),
   }))
   const scenario = { ...workload, clients }
   const [begins, time] = [findJobTime(workload), findJobTime(scenario)]

@@ -9,7 +9,7 @@ import {
   type RetryPreset,
 } from '@fourtwelve/client'
 import { DIALECT_NAMES } from '@fourtwelve/protocol'
-import { dropOwnRetries, findOwner, type ClientLoad, type Feature, type Scenario } from '@fourtwelve/scenario'
+import { dropOwnPolicies, findOwner, type ClientLoad, type Feature, type Scenario } from '@fourtwelve/scenario'
 import { SNIPPETS, writeSidecarSnippet, type Snippet } from '../snippets/index.ts'
 import { EFFORT, type Change } from './mitigation.ts'
 import { listPrograms } from '../workloads/situation.ts'
@@ -19,7 +19,7 @@ import { getSituation } from '../workloads/workload.ts'
 export const setPreset = (client: ClientLoad, mitigation: ClientPreset): ClientLoad => ({
   ...client,
   mitigation,
-  flow: dropOwnRetries(client.flow),
+  flow: dropOwnPolicies(client.flow),
   retry: { max: null, min: null, maxWait: null },
 })
 

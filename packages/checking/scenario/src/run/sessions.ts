@@ -3,7 +3,7 @@
 import type { ClientPolicy } from '@fourtwelve/client'
 import { activeNode, type Cluster } from '@fourtwelve/runtime-contract'
 import { clusterOf, getOrCreate, type ClusterName, type Dialect, type NodeId } from '@fourtwelve/protocol'
-import { findSender, hasOwnRetries } from '../model/own-retries.ts'
+import { findSender, hasOwnPolicy } from '../model/request-policy.ts'
 import type { FlowRequest } from '../model/request-template.ts'
 import { resolvePolicy, type Sender } from '../model/retry-override.ts'
 import type { ClientLoad } from '../model/scenario.ts'
@@ -49,7 +49,7 @@ export function createSessions(cluster: Cluster, load: ClientLoad, dialect: Dial
       createSession(cluster, name, own, { memory: isShared(own) ? shared : memory, random })
     const session = open(policy)
     const adapt = (request: FlowRequest): Session =>
-      hasOwnRetries(request)
+      hasOwnPolicy(request)
         ? open(getOrCreate(ownPolicies, request, () => findPolicy(findSender(load, request))))
         : session
     return { session, route: createRoutes(cluster, load, stream), adapt }

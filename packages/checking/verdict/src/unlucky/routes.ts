@@ -12,7 +12,7 @@ import {
 } from '@fourtwelve/comparison'
 import { isReadMethod, linkId, nodeId } from '@fourtwelve/protocol'
 import { lagOfLink } from '@fourtwelve/runtime-contract'
-import { hasOwnRetries, statesRetry, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
+import { hasOwnPolicy, statesRetry, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
 
 const isBalanced = (client: ClientLoad): boolean =>
   (canSwitchNodes(client) || client.routing.kind === 'sticky') && client.flow.some(({ node }) => node === null)
@@ -22,9 +22,7 @@ const isBalanced = (client: ClientLoad): boolean =>
  * luck even if its requests go to fixed nodes.
  */
 const drawsWaits = ({ mitigation, retry, flow }: ClientLoad): boolean =>
-  mitigation !== 'none' ||
-  statesRetry(retry) ||
-  flow.some((one) => hasOwnRetries(one) || one.longerPauses !== undefined)
+  mitigation !== 'none' || statesRetry(retry) || flow.some((one) => hasOwnPolicy(one) || one.longerPauses !== undefined)
 
 /** Returns whether luck can decide if a job of the file reaches a lagging node, or retries for longer than the lag. */
 export function hasUnluckyJobs(scenario: Scenario): boolean {

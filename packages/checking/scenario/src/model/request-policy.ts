@@ -4,7 +4,7 @@ import type { FlowRequest } from './request-template.ts'
 import type { Sender } from './retry-override.ts'
 import type { ClientLoad } from './scenario.ts'
 
-export const hasOwnRetries = ({ mitigation, retry }: FlowRequest): boolean =>
+export const hasOwnPolicy = ({ mitigation, retry }: FlowRequest): boolean =>
   mitigation !== undefined || retry !== undefined
 
 /** Returns the preset, the program and the `retry` with which a client sends one of its requests. */
@@ -15,5 +15,5 @@ export const findSender = (client: ClientLoad, { mitigation, retry }: FlowReques
 })
 
 /** Returns a flow whose requests are all retried as their client says. */
-export const dropOwnRetries = (flow: readonly FlowRequest[]): readonly FlowRequest[] =>
-  flow.some(hasOwnRetries) ? flow.map(({ mitigation: _m, retry: _r, ...request }) => request) : flow
+export const dropOwnPolicies = (flow: readonly FlowRequest[]): readonly FlowRequest[] =>
+  flow.some(hasOwnPolicy) ? flow.map(({ mitigation: _m, retry: _r, ...request }) => request) : flow
