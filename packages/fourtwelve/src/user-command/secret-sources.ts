@@ -8,16 +8,22 @@ export interface SecretSources {
   /** The variables that the user's `--setup` command has written to the file `$FOURTWELVE_ENV`. */
   readonly variables: Readonly<Record<string, string>>
   readonly env: Readonly<Record<string, string | undefined>>
+  /** The tokens in `~/.vault-token` and OpenBao's token file, which a program may read itself. */
+  readonly fileTokens: readonly string[]
 }
+
+/** A shorter token, such as the `root` of a dev server, is also an ordinary word of a command. */
+const FILE_TOKEN_LENGTH_MIN = 8
 
 /**
  * Returns the data in which a secret is recognized by its name. The shell's variable PWD is left out, because it is a
  * directory, although its name looks like that of a password.
  */
-export const listNamedSecrets = ({ given, variables, env }: SecretSources): unknown => [
+export const listNamedSecrets = ({ given, variables, env, fileTokens }: SecretSources): unknown => [
   given,
   variables,
   { ...env, PWD: undefined },
+  { token: fileTokens.filter(({ length }) => length >= FILE_TOKEN_LENGTH_MIN) },
 ]
 
 /**

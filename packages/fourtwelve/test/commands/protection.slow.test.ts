@@ -303,7 +303,7 @@ describe.concurrent.skipIf(lacks('vault', 'version') || lacks(BAO, 'version'))('
     })
     await shell(`ln -s "$PWD/token" ~/.vault-token; echo "token_helper = \\"$PWD/helper\\"" | tee ~/.vault > ~/.bao`)
     const program = 'vault login root && vault token lookup && "$BAO" login root'
-    const { works } = await run([...BASELINE, '--no-token', '--', 'sh', '-c', program])
+    const { works } = await run([...BASELINE, '--no-token', '--root-token=root', '--', 'sh', '-c', program])
     context.expect([works, read('../home/.vault-token')]).toEqual([true, 'mine'])
     await shell('test -L ~/.vault-token; test ! -e ~/helper.log')
   })
@@ -314,7 +314,7 @@ describe.concurrent.skipIf(lacks('vault', 'version') || lacks(BAO, 'version'))('
     const printTokens = 'echo "[$(vault print token)$("$BAO" print token)]" >> seen'
     const program = `env > env; ${printTokens}; vault login root; ${printTokens}; ${READ.replace('$VAULT_TOKEN', 'root')}`
     const variables = { VAULT_MFA: 'totp:my-code', VAULT_HEADERS: '{"Cookie":"my-cookie"}', TF_VAR_token: mine }
-    const { works } = await run([...BASELINE, '--no-token', '--', 'sh', '-c', program], variables)
+    const { works } = await run([...BASELINE, '--no-token', '--root-token=root', '--', 'sh', '-c', program], variables)
     context.expect([works, read('../home/.vault-token')]).toEqual([true, mine])
     context.expect(read('seen')).toMatch(/^\[\]\n\[rootroot\]\n/)
     context.expect(read('env')).not.toMatch(/my-code|my-cookie|TheUsersOwnToken/)

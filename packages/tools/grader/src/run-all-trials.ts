@@ -30,6 +30,8 @@ export interface TrialOptions extends SummaryOptions {
   readonly runsAfterFailure: boolean
   /** The value of `--positions`, which limits the requests of the trials whose `share` is `few`. */
   readonly positionsMax: number
+  /** Returns the likely cause of a first run that has failed, if one is known from outside the run. */
+  readonly explainFailure?: () => string | null
   readonly onTrial: (trial: TrialName, done: number, all: number) => void
   readonly interrupted: Promise<unknown>
 }
@@ -71,8 +73,10 @@ export async function runAllTrials(
   const pollsMax = options.until === null ? Infinity : POLLS_MAX
   const positions = listPositions(baseline.ending.exchanges).filter(({ occurrence }) => occurrence <= pollsMax)
   const unrepeatable = isWorking ? explainUnrepeatable(baseline, words) : null
-  const verdict: Verdict =
+  const judged: Verdict =
     unrepeatable === null ? judgeBaseline(baseline, words) : { result: 'fail', reason: unrepeatable, met: [] }
+  const cause = isWorking ? null : (options.explainFailure?.() ?? null)
+  const verdict = cause === null ? judged : { ...judged, reason: `${judged.reason} ${cause}` }
   const outcomes = verdict.result === 'pass' ? positions.map((position) => ({ ...verdict, position, reason: '' })) : []
   const unrepeated =
     verdict.result === 'pass' ? findUnrepeated(first.ending.exchanges, baseline.ending.exchanges) : undefined

@@ -1,3 +1,4 @@
-/** Protects the user's token file and Terraform state from the commands that `exec` and `grade` run. */
+/** Protects the user's token file, Terraform state and Agent's files from the commands that fourtwelve runs. */
 
 export { protectFiles } from './protect-files.ts'
+export { readFileTokens } from './vault-files.ts'

@@ -4,9 +4,11 @@ import { count, joinWords, shellQuote, showControlCharacters, systemError, UserE
 import { existsSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative } from 'node:path'
 import { hasSameContent, readEntry, type FileSnapshot } from './file-snapshot.ts'
-import { locateCopy, ORIGINALS, readPaths, RUN_FILES } from './saved-copies.ts'
+import { findHome, locateCopy, ORIGINALS, readPaths, RUN_FILES } from './saved-copies.ts'
 import { DIRECTORIES_MAX } from './state-files.ts'
 import type { TerraformCall } from './terraform-calls.ts'
+import type { Environment } from './user-commands.ts'
+import { TOKEN_FILE } from './vault-files.ts'
 
 /** Prints a message. Paths and commands that the user may copy come separately, so that they are not wrapped. */
 export type Say = (message: string, ...verbatim: readonly string[]) => void
@@ -65,12 +67,9 @@ function formatRestoreCommand(copy: string, path: string): string {
   return existsSync(dirname(path)) ? command : `mkdir -p ${shellQuote(dirname(path))} && ${command}`
 }
 
-/**
- * Reports the entries of the user's real home directory that were kept, although a command replaced them in its
- * temporary home directory.
- */
-export function reportKeptEntries(paths: readonly string[], discarded: string, say: Say): void {
-  if (paths.length > 0) say(`kept your ${nameFiles(paths)}. What your command wrote instead is in:`, discarded)
+export function describeRefusedToken(path: string, env: Environment): string {
+  const name = path === join(findHome(env), TOKEN_FILE) ? `~/${TOKEN_FILE}` : showControlCharacters(showPath(path))
+  return `The likely cause is ${name}: the command sent the token in that file, which the test cluster does not know. Make the command ignore the file, or start fourtwelve with another HOME.`
 }
 
 /** Warns that a real apply would now start from what the setup has written over the user's state. */

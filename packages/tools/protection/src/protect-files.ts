@@ -9,6 +9,7 @@
  * - No content is replaced without a copy and a message, except a token of the temporary cluster between two runs.
  */
 
+import { wasTokenRefused } from '@fourtwelve/test-cluster'
 import { UserError } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -21,8 +22,8 @@ import { inheritEnvironment } from './inherited-environment.ts'
 import {
   createRefusal,
   describeError,
+  describeRefusedToken,
   describeShallowSearch,
-  reportKeptEntries,
   reportKilledRun,
   reportOutcome,
   showPath,
@@ -34,7 +35,6 @@ import { handOverPaths, listOtherRuns, type OtherRun } from './other-runs.ts'
 import type { ProtectionPlan } from './plan-protection.ts'
 import { Replacer } from './replacer.ts'
 import { appendPaths, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
-import { SubstituteHome } from './substitute-home.ts'
 import { readBackend } from './terraform-backend.ts'
 import type { TerraformCall } from './terraform-calls.ts'
 import { setEntry, TrackedFiles } from './tracked-files.ts'
@@ -73,7 +73,7 @@ class Protection {
   readonly env: Environment
   /**
    * The environment variables for the commands after the setup, which override those that the setup has set. They put a
-   * wrapper around a program that the setup has installed, and hide the user's token file.
+   * wrapper around a program that the setup has installed.
    */
   finalVariables: Environment = {}
   /** The file in which the cluster must record the tokens of the user's commands. */
@@ -84,7 +84,6 @@ class Protection {
   readonly #tokenFiles: readonly string[]
   /** The files of Vault Agent or Proxy that existed before this run. */
   readonly #agentFiles = new Set<string>()
-  readonly #home: SubstituteHome
   readonly #evidence: Evidence
   readonly #files: TrackedFiles
   readonly #replacer: Replacer
@@ -103,7 +102,6 @@ class Protection {
     this.#options = options
     this.#copies = copies
     this.#tokenFiles = listTokenFiles(env)
-    this.#home = new SubstituteHome(env, join(directory, RUN_FILES.tokenHelper, 'home'))
     this.#evidence = new Evidence(directory, this.#tokenFiles)
     this.#copier = new CallCopier(plan.search, copies)
     const listPaths = (): readonly string[] => [
@@ -136,7 +134,7 @@ class Protection {
   /**
    * Marks the start of the main command, also if there was no setup. Returns a function that undoes what our commands
    * have done to the Terraform state and the token file since then. `variables` are those that the setup passes to the
-   * main command. They have an undefined VAULT_TOKEN if the main command gets no token.
+   * main command.
    */
   endSetup(variables: Environment = {}): () => void {
     const { current, users, ours } = this.#files
@@ -148,10 +146,7 @@ class Protection {
     const written = [...ours].filter(isOurState)
     this.#replacer.copy(written)
     warnOfTemporaryState(written, this.#files.original, this.#options.say)
-    this.finalVariables = {
-      ...this.#wrappers.activate(variables['PATH'] ?? this.env['PATH']),
-      ...this.#home.activate(variables, this.#files.original),
-    }
+    this.finalVariables = this.#wrappers.activate(variables['PATH'] ?? this.env['PATH'])
     this.#expect(this.#plan.parsedCalls.main, variables)
     const afterSetup = new Map(current)
     this.#afterSetup = afterSetup
@@ -161,7 +156,6 @@ class Protection {
       for (const path of this.#examine())
         if (!ours.has(path)) setEntry(afterSetup, path, current.get(path))
         else if (isSame(afterSetup.get(path), earlier.get(path))) setEntry(afterSetup, path, users.get(path))
-      this.#home.removeToken()
       const changed = listChanges(afterSetup, current).filter((path) => ours.has(path) && !this.#agentFiles.has(path))
       for (const [path, reason] of this.#replacer.replace(changed, afterSetup, this.#tokenFiles))
         throw new UserError(`${showPath(path)} cannot be reset for the next run: ${reason}`)
@@ -174,6 +168,19 @@ class Protection {
     if (this.#refusal !== undefined) throw this.#refusal
   }
 
+  /**
+   * Returns the likely cause of a failed run if the cluster has refused the token in one of the user's token files, and
+   * otherwise null. A file with the cluster's own `rootToken` is no cause, because only a trial refuses that token.
+   */
+  explainRefusedToken(rootToken: string | null): string | null {
+    const refused = this.#tokenFiles.find((path) => {
+      const entry = this.#files.users.get(path)
+      const token = typeof entry === 'object' ? entry.bytes.toString().trim() : ''
+      return token !== '' && token !== rootToken && wasTokenRefused(this.tokenLog, token)
+    })
+    return refused === undefined ? null : describeRefusedToken(refused, this.#options.env)
+  }
+
   /** Restores the user's files, and prints what has happened to them. It also runs when the process exits. */
   readonly end = (): void => {
     if (!process.listeners('exit').includes(this.end)) return
@@ -181,8 +188,6 @@ class Protection {
     this.#wrappers.stop()
     try {
       const left = this.#restore()
-      const discarded = join(this.#copies.directory, 'discarded-home')
-      reportKeptEntries(this.#home.keepNewEntries(discarded), discarded, this.#options.say)
       this.#copies.close((copy) => left.some((file) => file.copy === copy))
     } catch (error) {
       const message = `error: your files may not be restored: ${describeError(error)}. The copies are in:`

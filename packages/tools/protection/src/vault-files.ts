@@ -25,9 +25,13 @@ export function listTokenFiles(env: Environment): readonly string[] {
   return [join(findHome(env), TOKEN_FILE), ...moved]
 }
 
+/** Lists the tokens in the user's token files. A missing file gives an empty text. */
+export const readFileTokens = (env: Environment): readonly string[] =>
+  listTokenFiles(env).map((path) => readText(path).trim())
+
 /** Lists the user's tokens, so that copies of them in variables such as `TF_VAR_token` can be removed. */
 export const listOwnTokens = (env: Environment): readonly string[] =>
-  [env['VAULT_TOKEN'] ?? '', env['BAO_TOKEN'] ?? '', ...listTokenFiles(env).map(readText)]
+  [env['VAULT_TOKEN'] ?? '', env['BAO_TOKEN'] ?? '', ...readFileTokens(env)]
     .map((token) => token.trim())
     .filter((token) => token.length >= TOKEN_LENGTH_MIN)
 

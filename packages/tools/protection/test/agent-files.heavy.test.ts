@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { lacksOnWindows } from '../../../../test/kit/skip.ts'
-import { createProject, TOKEN_FILE } from './project.ts'
+import { createProject } from './project.ts'
 
 const HCL = `
 auto_auth {
@@ -58,47 +58,5 @@ describe.skipIf(lacksOnWindows('shell syntax'))('after Agent', () => {
     await shell(protection, script)
     protection.end()
     expect(read('secret-id')).toBe(expected)
-  })
-})
-
-describe.skipIf(lacksOnWindows('symbolic links'))('the home directory', () => {
-  const HOME = { [TOKEN_FILE]: 'mine', '../home/settings': 'old' }
-
-  test('of a command without a token lacks only the token file, and keeps what the command creates', async () => {
-    const { protect, shell, read } = createProject(HOME, { PATH: '/usr/bin:/bin' })
-    const protection = protect('make')
-    protection.endSetup({ VAULT_TOKEN: undefined })
-    const script =
-      'cd; cat settings; ! [ -e .vault-token ]; printf test > .vault-token; mkdir a; printf new > a/b; printf new > settings'
-    const result = await shell({ env: { ...protection.env, ...protection.finalVariables } }, script)
-    protection.end()
-    expect(result).toEqual({ code: 0, out: 'old', err: '' })
-    expect([TOKEN_FILE, '../home/a/b', '../home/settings'].map(read)).toEqual(['mine', 'new', 'new'])
-  })
-
-  test('keeps a file that the command has moved aside, or that the user has created meanwhile', async () => {
-    const { protect, shell, read, write, said, listCopies } = createProject(HOME, { PATH: '/usr/bin:/bin' })
-    const protection = protect('make')
-    protection.endSetup({ VAULT_TOKEN: undefined })
-    write('../home/notes', 'mine')
-    const script = 'cd; mv settings settings.bak; printf a > settings; printf b > notes'
-    await shell({ env: { ...protection.env, ...protection.finalVariables } }, script)
-    protection.end()
-    expect(['../home/settings', '../home/settings.bak', '../home/notes'].map(read)).toEqual(['old', 'old', 'mine'])
-    expect(listCopies()).toEqual(['discarded-home a', 'discarded-home b'])
-    expect(said).toEqual([expect.stringMatching(/^kept your .*notes and .*settings\./)])
-  })
-
-  test.each([
-    ['the command has a token', HOME, {}, false],
-    ['there is no token file', {}, { VAULT_TOKEN: undefined }, false],
-    ['the setup has logged in', HOME, { VAULT_TOKEN: undefined }, true],
-  ])('stays if %s', (_, files, variables, logsIn) => {
-    const { protect, logIn } = createProject(files)
-    const protection = protect('make')
-    if (logsIn) logIn(protection, 'test')
-    protection.endSetup(variables)
-    protection.end()
-    expect(protection.finalVariables).toEqual({})
   })
 })

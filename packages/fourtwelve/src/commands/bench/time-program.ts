@@ -4,6 +4,7 @@
 
 import type { Words } from '@fourtwelve/grader/client-process'
 import { decideResult, listFindings, type Finding } from '@fourtwelve/checker'
+import { readFileTokens } from '@fourtwelve/protection'
 import { dialectOf, getOrCreate } from '@fourtwelve/protocol'
 import { count, joinWords, textWidth, UserError } from '@fourtwelve/text'
 import { isCompared, type Compared, type Samples } from '@fourtwelve/verdict'
@@ -46,7 +47,7 @@ export async function benchProgram(
   const baseline = await readProgramBaseline(flags, planned.map(describeRow), io)
   const origin = findOrigin(null, true)
   const behindStatus = dialectOf(reference.served.config).behind.status
-  const secrets = { given: reference.served.given, variables: {}, env: io.env }
+  const secrets = { given: reference.served.given, variables: {}, env: io.env, fileTokens: readFileTokens(io.env) }
   const createMask = (): ProgramMask => createProgramMask(words, flags, secrets)
   const runs = new Map<ClusterRow, CountedJob[]>()
   let failure: { readonly where: string; readonly job: Job } | undefined

@@ -54,6 +54,7 @@ export function runWithCluster(
         return tally.count().requests
       }
       let code: number
+      let cause: string | null
       try {
         const setup =
           setupCommand === undefined
@@ -70,6 +71,7 @@ export function runWithCluster(
           }
           code = await runCommand(words, { ...env, ...setup?.variables, ...files.finalVariables }, signal)
           files.throwIfRefused()
+          cause = code === EXIT.pass ? null : files.explainRefusedToken(running.rootToken())
         } finally {
           await setup?.stop()
         }
@@ -91,6 +93,7 @@ export function runWithCluster(
         : summarizeRequests(counts, requires412, missingFlags, plan.served.config, listed.length > 0)
       const lines = [...listed, ...summary.flatMap((line) => wrapText(line, width))]
       io.stderr.write(`${lines.join('\n')}\n`)
+      if (cause !== null) say(io.stderr, `the command has failed. ${cause}`)
       if (isUntested) return EXIT.inconclusive
       return code === EXIT.pass && requires412 && counts.rejected === 0 ? EXIT.fail : code
     },

@@ -17,6 +17,7 @@ import { STRICT_HELP } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { readInteger } from '../../terminal/read-integer.ts'
 import { readCommand, readTimeout, TIMEOUT_DEFAULT } from '../../user-command/options.ts'
+import { ROOT_TOKEN_HELP } from '../../user-command/root-token.ts'
 import type { WithServer } from './grade-server.ts'
 import { planGrade, POSITIONS_DEFAULT, type GradeFlags } from './plan.ts'
 
@@ -102,7 +103,7 @@ export function addGradeCommand(program: Command, { io, finish }: CommandContext
     .option('--junit <file>', 'write JUnit XML')
     .option('--report <file>', 'write an HTML report')
   addClusterOptions(command)
-    .option('--root-token <token>', 'root token to use (default: root)')
+    .option('--root-token <token>', ROOT_TOKEN_HELP)
     .addHelpText('after', HELP)
     .action(async (words: readonly [string, ...string[]], flags: GradeFlags) => {
       const protection = await planProtection(

@@ -7,6 +7,7 @@ import { shellQuote } from '@fourtwelve/text'
 import { listTestFlags, RESTORE_SETTING, type ServeFlags } from '../../cluster/options.ts'
 import { planServe, type ServePlan } from '../../cluster/plan.ts'
 import type { Io } from '../../terminal/io.ts'
+import { chooseRootToken } from '../../user-command/root-token.ts'
 
 export interface GradeFlags extends Pick<
   ServeFlags,
@@ -41,7 +42,7 @@ export const POSITIONS_DEFAULT = 20
 
 /** Throws UserError for a flag or a file that cannot be used. */
 export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
-  const { dialect, standbys, clusters, config, tls, set = [], failover, rootToken = 'root' } = flags
+  const { dialect, standbys, clusters, config, tls, set = [], failover } = flags
   for (const name of ['lag', 'balancer'] as const)
     if (flags[name] !== undefined)
       io.stderr.write(`fourtwelve: --${name} has no effect: each trial sets the lag and the routing\n`)
@@ -60,7 +61,7 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
         RESTORE_SETTING,
         ...convertFlag('switches.failover', failover),
       ],
-      rootToken,
+      rootToken: chooseRootToken(flags),
       lag: '0s',
       storage: 'memory',
       ...listTestFlags(),

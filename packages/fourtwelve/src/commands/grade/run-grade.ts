@@ -1,6 +1,6 @@
 /** Starts the cluster of `grade`, grades the command, and writes the result in every form that was asked for. */
 
-import { protectFiles } from '@fourtwelve/protection'
+import { protectFiles, readFileTokens } from '@fourtwelve/protection'
 import type { ProtectionPlan } from '@fourtwelve/protection/plan'
 import { gradeClient, type GradeOptions, type Grades } from '@fourtwelve/grader'
 import { endSpareThreads } from '@fourtwelve/live/spare-threads'
@@ -38,7 +38,7 @@ export async function runGrade(
 ): Promise<ExitCode> {
   const variables: Record<string, string> = {}
   const onSetup: GradeOptions['onSetup'] = (found) => void Object.assign(variables, found)
-  const secrets = { given: plan.served.given, variables, env: io.env }
+  const secrets = { given: plan.served.given, variables, env: io.env, fileTokens: readFileTokens(io.env) }
   const grades = await gradeOnCluster(words, flags, plan, withServer, protection, io, onSetup)
     .catch((error: unknown) => {
       const isOfSetup = error instanceof UserError && error.message.startsWith('--setup ')
@@ -96,8 +96,8 @@ async function gradeOnCluster(
         onSetup(variables)
       },
       warn: (warning) => say(io.stderr, warning),
-      saveLocalState: () =>
-        files.endSetup({ ...(flags.token === false && { VAULT_TOKEN: undefined }), ...setupVariables }),
+      saveLocalState: () => files.endSetup(setupVariables),
+      explainFailure: () => files.explainRefusedToken(server.stage.rootToken),
       tokenLog: files.tokenLog,
       positionsMax: flags.positions ?? POSITIONS_DEFAULT,
       prepareEnvironment: (address, variables) => ({

@@ -227,7 +227,7 @@ describe.skipIf(lacks('sh', '-c', 'test -d /proc/self'))('bench -- COMMAND', () 
 
 describe.skipIf(lacks('vault', 'version'))('with the real vault', () => {
   // A token that an earlier run had stored would be unknown to this run's cluster.
-  const SCRIPT = `[ -e ~/.vault-token ] || vault login -no-print -method=userpass username=ci password=pw
+  const SCRIPT = `[ -n "$(vault print token)" ] || vault login -no-print -method=userpass username=ci password=pw
     vault kv get secret/app`
 
   test.for(sampleRows(2, [[USERS_TOKEN], [null]]))(

@@ -17,7 +17,7 @@ test('the output and the error lose the secrets of the environment and of Vault'
   }))
   const given = { secrets: [{ path: 'secret/data/app', fields: { dsn: 'from-vault' } }] }
   const env = { DB_PASSWORD: 'from-the-environment', REGION: 'eu-west-1', PWD: 'in /work' }
-  const masked = maskReport({ trials, warnings: [], findings: [] }, ['client'], {}, { given, variables: {}, env })
+  const masked = maskReport({ trials, warnings: [], findings: [] }, ['client'], {}, { given, variables: {}, env, fileTokens: [] })
   expect(masked.trials[0]).toMatchObject({
     output: 'in /work: REDACTED, REDACTED, eu-west-1',
     error_line: 'Error: REDACTED …',
@@ -37,6 +37,6 @@ test('a long value that a difference shows in part is hidden as a whole in the o
     warnings: [],
     findings: [],
   }
-  const masked = maskReport(report, ['client'], {}, { given: { secrets: [] }, variables: {}, env: {} })
+  const masked = maskReport(report, ['client'], {}, { given: { secrets: [] }, variables: {}, env: {}, fileTokens: [] })
   expect(masked.trials[0].output).toBe('using REDACTED now')
 })

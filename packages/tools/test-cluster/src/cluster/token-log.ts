@@ -1,6 +1,7 @@
 /**
  * Records the tokens that clients have obtained or looked up at a cluster, as digests in a file. The protection of
- * files uses the log to tell a login at this cluster from a login at the user's real server.
+ * files uses the log to tell a login at this cluster from a login at the user's real server. The log also has the tokens
+ * that the cluster has refused, so that a failure can be traced to the user's token file.
  */
 
 import { tryOr } from '@fourtwelve/text'
@@ -43,7 +44,14 @@ export function readTokenLog(file: string): (token: string) => boolean {
   return (token) => digests !== '' && digests.includes(digestToken(token))
 }
 
+/** Returns whether the log shows that the cluster has answered a request with this token with a 403. */
+export const wasTokenRefused = (file: string, token: string): boolean => readTokenLog(file)(markRefused(token))
+
+/** A refused token is logged under another text, so that it is never taken for a token of this cluster. */
+const markRefused = (token: string): string => `refused\0${token.trim()}`
+
 function listTokens({ path, token, status, responseBody }: TokenExchange): readonly string[] {
+  if (status === 403 && token !== null) return [markRefused(token)]
   if (status !== 200 || !isJsonObject(responseBody)) return []
   const { auth, data } = responseBody
   const isLookup = LOOKUP_PATH.test(path)

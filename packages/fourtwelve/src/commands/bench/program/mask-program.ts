@@ -27,6 +27,7 @@ function listFlagWords(flags: ProgramFlags): readonly string[] {
     setup,
     dialect,
     balancer,
+    'root-token': flags.rootToken,
     standbys: flags.standbys?.join(','),
     lags: flags.lags?.map((ms) => `${ms}ms`).join(','),
     mitigation: flags.mitigation?.map(({ name }) => name).join(','),

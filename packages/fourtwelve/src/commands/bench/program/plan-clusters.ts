@@ -6,10 +6,11 @@ import { dialectOf, type DialectName } from '@fourtwelve/protocol'
 import { parseScenario, USUAL_SITUATION, type ServeConfig } from '@fourtwelve/scenario'
 import { chooseDefaultBalancer, type BalancerMode } from '@fourtwelve/test-cluster/preflight'
 import { joinWords, UserError } from '@fourtwelve/text'
-import { listTestFlags, readServeConfig, RESTORE_SETTING, type ServeFlags } from '../../../cluster/options.ts'
+import { checkServeFlags, listTestFlags, readServeConfig, RESTORE_SETTING, type ServeFlags } from '../../../cluster/options.ts'
 import { readMitigation } from '../../../inputs/mitigation-option.ts'
 import { rememberFiles } from '../../../inputs/repeated-file.ts'
 import type { Io } from '../../../terminal/io.ts'
+import { chooseRootToken } from '../../../user-command/root-token.ts'
 import { DEFAULT_BALANCER, type ProgramFlags } from './program-options.ts'
 
 const DEFAULT_LAG = '100ms'
@@ -79,8 +80,9 @@ export function planClusters(given: ProgramFlags, io: Io): ProgramPlan {
     ...(dialect !== undefined && { dialect }),
     ...(allowRemoteKeys && { allowRemoteKeys }),
     set: [...set, RESTORE_SETTING],
-    rootToken: 'root',
+    rootToken: chooseRootToken(given),
   }
+  checkServeFlags(flags)
   const readText = rememberFiles(io.readText)
   const warnings = new Set<string>()
   const read = (standbys: number | undefined, lag: string | undefined): ServeConfig =>

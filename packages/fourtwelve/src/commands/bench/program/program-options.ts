@@ -11,6 +11,7 @@ import { oneOf } from '../../../cluster/options.ts'
 import type { BaselineFlags } from '../../../inputs/baseline.ts'
 import { dialectOption } from '../../../inputs/dialect-option.ts'
 import { readCommand, readTimeout, TIMEOUT_DEFAULT } from '../../../user-command/options.ts'
+import { ROOT_TOKEN_HELP } from '../../../user-command/root-token.ts'
 
 export interface ProgramFlags extends BaselineFlags {
   readonly mitigation?: readonly Mitigation[]
@@ -30,6 +31,7 @@ export interface ProgramFlags extends BaselineFlags {
   readonly tls?: true
   /** `token` is false with `--no-token`. */
   readonly token?: boolean
+  readonly rootToken?: string
   /** `timeout` is in milliseconds. */
   readonly timeout?: number
   readonly allowRemoteKeys?: true
@@ -49,6 +51,7 @@ export const listProgramOptions = (): readonly Option[] =>
     ).argParser(oneOf(BALANCER_MODES)),
     new Option('--tls', 'serve HTTPS with a new self-signed certificate'),
     new Option('--no-token', 'set no VAULT_TOKEN, so that the program must log in'),
+    new Option('--root-token <token>', ROOT_TOKEN_HELP),
     new Option('--timeout <time>', `stop a run that takes this long (default: ${TIMEOUT_DEFAULT})`).argParser(
       readTimeout,
     ),

@@ -1,6 +1,6 @@
 /**
  * Runs the user's command on the clusters of the rows, and protects the user's files from it.
- * Invariant: every run starts with the data, the Terraform state and the token file that the setup has left. The setup
+ * Invariant: every run starts with the data and the protected files that the setup has left. The setup
  * runs once, and each cluster restores a backup from after it, so its tokens and files are valid in every row.
  */
 
@@ -38,6 +38,8 @@ export interface Runner {
   readonly reference: RunningRow
   /** Returns the milliseconds that an empty program takes, which show how fast the machine is at the moment. */
   calibrate(): Promise<number>
+  /** Returns the likely cause of a run that has failed without lag, if one is known. */
+  explainFailure(): string | null
   /** Starts a cluster for each row, calls `use`, and stops the clusters when its promise settles. */
   withRows(rows: readonly ClusterRow[], use: (running: readonly RunningRow[]) => Promise<void>): Promise<void>
 }
@@ -162,7 +164,8 @@ export async function withRunner(options: RunnerOptions, use: (runner: Runner) =
           : withRowCluster(row, tlsCert, (cluster) =>
               withRows(rest, (others) => useRows([prepare(row, cluster), ...others])),
             )
-      await use({ reference: prepare(plan.reference, first), withRows, calibrate })
+      const explainFailure = (): string | null => files.explainRefusedToken(first.running.rootToken())
+      await use({ reference: prepare(plan.reference, first), withRows, calibrate, explainFailure })
     } finally {
       await setup?.stop()
     }

@@ -50,7 +50,8 @@ export const describeEnding = ({ code }: Pick<Job, 'code'>, timeoutMs: number = 
   code === null ? `was stopped by --timeout after ${formatDuration(milliseconds(timeoutMs))}` : `exited with ${code}`
 
 /** Throws UnusableProgram as soon as a run shows that the figures would say nothing about lag. */
-export async function runInTurns({ reference, withRows, calibrate }: Runner, options: TurnOptions): Promise<void> {
+export async function runInTurns(runner: Runner, options: TurnOptions): Promise<void> {
+  const { reference, withRows, calibrate } = runner
   const { plan, flags, now, onStage, onJob, listUndecided } = options
   const run = async (running: RunningRow): Promise<Job> => {
     let job = await running.runJob()
@@ -61,7 +62,7 @@ export async function runInTurns({ reference, withRows, calibrate }: Runner, opt
           job.code === null
             ? 'Make it end by itself, or raise --timeout.'
             : 'Fix it, or give it its data with --config or --setup.'
-        const text = `The command ${describeEnding(job, flags.timeout)} even without lag. ${advice}`
+        const text = `The command ${describeEnding(job, flags.timeout)} even without lag. ${runner.explainFailure() ?? advice}`
         throw new UnusableProgram('fails-without-lag', text, job)
       }
     }
