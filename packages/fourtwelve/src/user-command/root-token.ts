@@ -8,5 +8,10 @@ export const ROOT_TOKEN_HELP: string = 'root token to use (default: root, or a r
  * Under `--no-token`, the default is random. A dev server leaves `root` in `~/.vault-token`, so a program that reads
  * that file would otherwise skip its login.
  */
-export const chooseRootToken = ({ rootToken, token }: { readonly rootToken?: string; readonly token?: boolean }): string =>
-  rootToken ?? (token === false ? randomUUID() : 'root')
+export const chooseRootToken = ({
+  rootToken,
+  token,
+}: {
+  readonly rootToken?: string
+  readonly token?: boolean
+}): string => rootToken ?? (token === false ? randomUUID() : 'root')

@@ -4,16 +4,10 @@ import { resolvePath, type SavedEntry } from './file-snapshot.ts'
 import { showPath } from './messages.ts'
 import { readSavedPlan } from './saved-plan.ts'
 import { isForProvisioners, isOutside, readState, removeKeys, type Resource } from './state-resources.ts'
-import {
-  listBlocks,
-  listFields,
-  listStrings,
-  readBackend,
-  readFiles,
-  readInitializedBackend,
-} from './terraform-backend.ts'
+import { listBlocks, readBackend, readFiles, readInitializedBackend } from './terraform-backend.ts'
 import { hasFlag, listFlagValues, type TerraformCall } from './terraform-calls.ts'
 import { isWithin, listModules, listProvisioned, readAddress, type Module } from './terraform-modules.ts'
+import { listVaultAddresses } from './terraform-providers.ts'
 import { listWrittenPaths, locateDataDirectory } from './written-paths.ts'
 
 type ReadEntry = (path: string) => SavedEntry | undefined
@@ -25,7 +19,7 @@ const OTHER_SERVER = /^https?:\/\/(?!(?:localhost|127\.[\d.]+|\[::1\])(?:[:/]|$)
 const MODULE = /(?:^|\.)module\.[^.]+$/
 const TEST_FILE = /\.(?:tf|tofu)test\.(?:hcl|json)$/
 /** A syntax error matters only in a file with one of these words, because nothing else can make a call harmful. */
-const KEYWORDS = ['backend', 'cloud', 'module', 'provisioner', 'moved', 'import', 'address']
+const KEYWORDS = ['backend', 'cloud', 'module', 'provisioner', 'moved', 'import', 'address', 'required_providers']
 const WORK_IN_COPY = 'a copy of the configuration without its state'
 
 export class CallGuard {
@@ -121,15 +115,15 @@ function listFolders(
   ]
 }
 
-/** Returns the reason to refuse a call whose `provider "vault"` names a server other than the test cluster. */
+/** Returns the reason to refuse a call whose Vault provider names a server other than the test cluster. */
 function findOtherServer(call: TerraformCall, modules: readonly Module[]): string | null {
+  const directories = [...new Set(modules.flatMap((each) => each.directory ?? []))]
   for (const [folder, files] of listFolders(call, modules)) {
-    const server = listBlocks(folder, 'provider', 'address', files)
-      .flatMap((providers) => listFields(providers, 'vault'))
-      .flatMap((provider) => listStrings(provider, 'address'))
-      .find((url) => OTHER_SERVER.test(url))
+    // A test file has no `required_providers`, and uses the names of the module that it tests.
+    const addresses = listVaultAddresses(folder, files === undefined ? [folder] : directories, files)
+    const server = addresses.find((url) => OTHER_SERVER.test(url))
     if (server !== undefined)
-      return `a provider "vault" block in ${nameDirectory(folder)} has the address ${server}, so the call could change that server. Remove the address, so that the provider reads VAULT_ADDR.`
+      return `a block of the Vault provider in ${nameDirectory(folder)} has the address ${server}, so the call could change that server. Remove the address, so that the provider reads VAULT_ADDR.`
   }
   return null
 }

@@ -109,7 +109,7 @@ export class Evidence {
   readAll(): HasWritten {
     const logged = parseReports(readRunFile(this.#directory, RUN_FILES.calls))
       .flatMap((report) => toTerraformCall(report) ?? [])
-      .flatMap(listWrittenPaths)
+      .flatMap((call) => listWrittenPaths({ ...call, hasRun: true }))
     return this.#combine([...logged, ...readPaths(this.#directory, RUN_FILES.expected)])
   }
 

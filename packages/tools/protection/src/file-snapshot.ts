@@ -8,9 +8,12 @@ import * as fs from 'node:fs'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { findKind } from './user-commands.ts'
 
-interface SavedFile {
+export interface SavedFile {
   readonly bytes: Buffer
+  /** The permission bits, without the type of the file. */
   readonly mode: number
+  readonly uid: number
+  readonly gid: number
   readonly modified: Date
   /** The target of the symbolic link if the path is a link, or null if it is a regular file. */
   readonly link: string | null
@@ -29,6 +32,7 @@ export type SavedEntry = SavedFile | 'directory' | `link:${string}`
 export type FileSnapshot = ReadonlyMap<string, SavedEntry>
 
 const SNAPSHOT_BYTES_MAX = 1_024 * 2 ** 20
+const PERMISSION_BITS = 0o7777
 
 /**
  * Reads the given paths into memory. Throws UserError if their size, together with that of the files in `held`, exceeds
@@ -58,12 +62,19 @@ export function takeSnapshot(paths: readonly string[], held: FileSnapshot = new 
  */
 function readFile(path: string, bytesMax: number): SavedFile | null {
   try {
-    const { mode, mtime, size } = fs.statSync(path)
+    const { mode, uid, gid, mtime, size } = fs.statSync(path)
     if (size > bytesMax)
       throw new UserError(
-        `${path} cannot be saved, because the Terraform state to protect exceeds ${SNAPSHOT_BYTES_MAX / 2 ** 20} MiB: run the command in a subdirectory, or with a smaller state`,
+        `${path} cannot be saved, because the files to protect exceed ${SNAPSHOT_BYTES_MAX / 2 ** 20} MiB: run the command in a subdirectory, or with smaller files`,
       )
-    return { bytes: fs.readFileSync(path), mode, modified: mtime, link: readLink(path) }
+    return {
+      bytes: fs.readFileSync(path),
+      mode: mode & PERMISSION_BITS,
+      uid,
+      gid,
+      modified: mtime,
+      link: readLink(path),
+    }
   } catch (error) {
     if (error instanceof UserError) throw error
     return null
@@ -94,14 +105,22 @@ export function resolvePath(directory: string, path: string): string {
 /** Lists the names in a directory, which are none if it is missing or unreadable. */
 export const listNames = (directory: string): readonly string[] => tryOr([], () => fs.readdirSync(directory))
 
-/** Lists the paths that differ between two snapshots. A directory comes after the files in it. */
+/**
+ * Lists the paths whose content, mode or owner differs between two snapshots. A directory comes after the files in it.
+ */
 export const listChanges = (before: FileSnapshot, after: FileSnapshot): readonly string[] =>
   [...new Set([...before.keys(), ...after.keys()])]
-    .filter((path) => !isSame(before.get(path), after.get(path)))
+    .filter((path) => !isSame(before.get(path), after.get(path)) || !hasSameAccess(before.get(path), after.get(path)))
     .toSorted((a, b) => b.length - a.length)
 
 export const isSame = (a: SavedEntry | undefined, b: SavedEntry | undefined): boolean =>
   typeof a === 'object' && typeof b === 'object' ? a.link === b.link && a.bytes.equals(b.bytes) : a === b
+
+/** Returns false if both entries are files, and their mode or their owner differs. */
+const hasSameAccess = (a: SavedEntry | undefined, b: SavedEntry | undefined): boolean =>
+  typeof a !== 'object' || typeof b !== 'object' || (a.mode === b.mode && hasSameOwner(a, b))
+
+export const hasSameOwner = (a: SavedFile, b: SavedFile): boolean => a.uid === b.uid && a.gid === b.gid
 
 /**
  * Compares the content of two entries, ignoring whether a file is reached by a symbolic link, which a saved copy never
@@ -130,12 +149,15 @@ export function restoreEntry(path: string, entry: SavedEntry | undefined): void 
     if (link !== null) fs.symlinkSync(link, path)
   } else if (typeof entry === 'string' && findKind(path) === 'file') fs.rmSync(fs.realpathSync(path))
   if (typeof entry === 'string') return
-  if (findKind(path) === 'file' && fs.readFileSync(path).equals(entry.bytes)) return
-  fs.writeFileSync(path, entry.bytes, { mode: entry.mode })
-  try {
-    fs.chmodSync(path, entry.mode)
-    fs.utimesSync(path, entry.modified, entry.modified)
-  } catch {
-    // Some network shares refuse to set the mode and the time. The content is restored anyway.
-  }
+  const found = readEntry(path)
+  if (!hasSameContent(found, entry)) {
+    // The file is closed to others first, because the command may have left it readable for all, or read-only.
+    tryOr(undefined, () => fs.chmodSync(path, 0o600))
+    fs.writeFileSync(path, entry.bytes, { mode: 0o600 })
+  } else if (hasSameAccess(found, entry)) return
+  // Only root can give a file away, and some network shares refuse all these calls. The content is restored anyway.
+  tryOr(undefined, () => fs.chownSync(path, -1, entry.gid))
+  tryOr(undefined, () => fs.chownSync(path, entry.uid, -1))
+  tryOr(undefined, () => fs.chmodSync(path, entry.mode))
+  tryOr(undefined, () => fs.utimesSync(path, entry.modified, entry.modified))
 }

@@ -3,8 +3,9 @@
 import { count, joinWords, shellQuote, showControlCharacters, systemError, UserError, wrapText } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative } from 'node:path'
-import { hasSameContent, readEntry, type FileSnapshot } from './file-snapshot.ts'
-import { findHome, locateCopy, ORIGINALS, readPaths, RUN_FILES } from './saved-copies.ts'
+import type { AgentCall } from './agent-calls.ts'
+import { hasSameContent, readEntry, type FileSnapshot, type SavedFile } from './file-snapshot.ts'
+import { DISCARDED, findHome, locateCopy, ORIGINALS, readPaths, RUN_FILES } from './saved-copies.ts'
 import { DIRECTORIES_MAX } from './state-files.ts'
 import type { TerraformCall } from './terraform-calls.ts'
 import type { Environment } from './user-commands.ts'
@@ -27,6 +28,11 @@ interface Outcome {
   readonly deleted: readonly string[]
   readonly handedOver: readonly string[]
   readonly left: readonly LeftFile[]
+  /** The restored files that could not get their owner back, with the entries that name that owner. */
+  readonly disowned: ReadonlyMap<string, SavedFile>
+  /** Maps each replaced file of Agent or Proxy to the folders that have a version of it. */
+  readonly agentVersions: ReadonlyMap<string, readonly string[]>
+  /** Whether any other file has a discarded copy. */
   readonly hasDiscarded: boolean
   /** A resource outside Vault that a discarded state contains. */
   readonly outsideResource: string | undefined
@@ -41,12 +47,31 @@ export function reportOutcome(outcome: Outcome, directory: string, say: Say): vo
   if (restored.length > 0) say(`restored your ${nameFiles(restored)}.`)
   if (deleted.length > 0) say(`deleted ${nameFiles(deleted)}, which your command had created.`)
   if (handedOver.length > 0) say(`another run of fourtwelve will restore ${nameFiles(handedOver)} when it ends.`)
+  reportDisowned(outcome.disowned, say)
+  reportAgentVersions(outcome.agentVersions, directory, say)
   const outside = outsideResource === undefined ? '' : `, with resources outside Vault such as ${outsideResource},`
   if (hasDiscarded) say(`a copy of the discarded content${outside} is in:`, directory)
   for (const reason of new Set(left.map((file) => file.reason))) {
     const files = left.filter((file) => file.reason === reason)
     reportLeftFiles(files, reason, directory, say)
   }
+}
+
+function reportDisowned(files: Outcome['disowned'], say: Say): void {
+  if (files.size === 0) return
+  const commands = Array.from(files, ([path, { uid, gid }]) => `chown ${uid}:${gid} ${shellQuote(path)}`)
+  say(`warning: your user cannot restore the owner of ${nameFiles([...files.keys()])}. Run as root:`, ...commands)
+}
+
+/** Names the copy of each file, or a shell pattern if the file has several. */
+function reportAgentVersions(versions: Outcome['agentVersions'], directory: string, say: Say): void {
+  if (versions.size === 0) return
+  const copies = Array.from(versions, ([path, [folder = '', ...more]]) =>
+    more.length === 0
+      ? shellQuote(locateCopy(join(directory, folder), path))
+      : `${shellQuote(join(directory, DISCARDED))}*${shellQuote(locateCopy('/', path))}`,
+  )
+  say(`kept what was replaced in ${nameFiles([...versions.keys()])}, in case somebody else wrote it:`, ...copies)
 }
 
 function reportLeftFiles(files: readonly LeftFile[], reason: string | null, directory: string, say: Say): void {
@@ -71,6 +96,9 @@ export function describeRefusedToken(path: string, env: Environment): string {
   const name = path === join(findHome(env), TOKEN_FILE) ? `~/${TOKEN_FILE}` : showControlCharacters(showPath(path))
   return `The likely cause is ${name}: the command sent the token in that file, which the test cluster does not know. Make the command ignore the file, or start fourtwelve with another HOME.`
 }
+
+export const describeAgentCommand = (configuration: string): string =>
+  `warning: Agent really runs the commands in ${nameFiles([configuration])}, with the secrets of the test cluster. Their effects are not undone, as with your own command.`
 
 /** Warns that a real apply would now start from what the setup has written over the user's state. */
 export function warnOfTemporaryState(written: readonly string[], original: FileSnapshot, say: Say): void {
@@ -119,7 +147,11 @@ export const describeError = (error: unknown): string =>
 /** The width to which an error message is wrapped, so that it fits into 80 columns after the prefix `fourtwelve: `. */
 const MESSAGE_COLUMNS = 68
 
-export function createRefusal({ words }: TerraformCall, reason: string): UserError {
-  const message = showControlCharacters(`Terraform's "${words[0]}" is refused: ${reason}`)
-  return new UserError(wrapText(message, MESSAGE_COLUMNS).join('\n'))
-}
+const refuse = (subject: string, reason: string): UserError =>
+  new UserError(wrapText(showControlCharacters(`${subject} is refused: ${reason}`), MESSAGE_COLUMNS).join('\n'))
+
+export const createRefusal = ({ words }: TerraformCall, reason: string): UserError =>
+  refuse(`Terraform's "${words[0]}"`, reason)
+
+export const createAgentRefusal = ({ subcommand }: AgentCall, reason: string): UserError =>
+  refuse(`the call of "${subcommand}"`, reason)

@@ -4,13 +4,26 @@ import { dirname, join } from 'node:path'
 import { Evidence, type HasWritten } from './evidence.ts'
 import { hasSameContent, readEntry, type SavedEntry, type FileSnapshot } from './file-snapshot.ts'
 import { appendHandOver } from './hand-overs.ts'
-import { locateCopy, ORIGINALS, readPaths, readPhase, RUN_FILES, UPDATED, type SavedCopies } from './saved-copies.ts'
+import {
+  locateCopy,
+  ORIGINALS,
+  readPaths,
+  readPhase,
+  readRunFile,
+  RUN_FILES,
+  UPDATED,
+  type SavedCopies,
+} from './saved-copies.ts'
+import { findMetadata } from './saved-metadata.ts'
 
 export interface OtherRun {
   /** Returns whether the run's commands have written the path, and the run is going to restore it. */
   readonly uses: HasWritten
-  /** Returns the content that the run is going to restore, or null if the run has ended in the meantime. */
-  readUsersEntry(path: string): SavedEntry | undefined | null
+  /**
+   * Returns what the run is going to restore, or null if the run has ended in the meantime. If the run's format stores
+   * no mode and owner, they are taken from `known`.
+   */
+  readUsersEntry(path: string, known?: SavedEntry): SavedEntry | undefined | null
   /**
    * Leaves the restoring of a path to the run. Returns false if that fails, as when the run has already begun to end.
    */
@@ -33,11 +46,14 @@ function readRun(directory: string, tokenFiles: readonly string[]): OtherRun {
     protectedPaths.has(path) || (dirname(path) !== path && protects(dirname(path)))
   return {
     uses: (path, entry) => protects(path) && hasWritten(path, entry),
-    readUsersEntry(path) {
+    readUsersEntry(path, known) {
       const folder = readPaths(directory, RUN_FILES.updated).includes(path) ? UPDATED : ORIGINALS
       const copy = readEntry(locateCopy(join(directory, folder), path))
+      const metadata = findMetadata(readRunFile(directory, RUN_FILES.metadata), folder, path)
       // A run releases its lock before it removes its copies, so a missing copy of a live run means a missing file.
-      return isAlive(directory) ? copy : null
+      if (!isAlive(directory)) return null
+      if (typeof copy !== 'object') return copy
+      return { ...(metadata ?? (typeof known === 'object' ? known : copy)), bytes: copy.bytes }
     },
     // The phase is read after the append, and a run reads its list after it has announced its end. So a run that is
     // still running here will see the path.

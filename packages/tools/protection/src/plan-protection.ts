@@ -1,10 +1,11 @@
 /** Decides, before anything runs, which of the user's files a command could damage. */
 
 import { basename } from 'node:path'
-import { guessAgentFiles, listAgentFiles } from './agent-files.ts'
+import { findAgentCall, type AgentCall } from './agent-calls.ts'
+import { guessAgentFiles } from './agent-configuration.ts'
 import { resolveLinks, takeSnapshot, type FileSnapshot } from './file-snapshot.ts'
-import { startStateSearch, STATE_FILE, type StateSearch } from './state-files.ts'
-import { readBackend, readBackendConfig } from './terraform-backend.ts'
+import { searchDirectories, startStateSearch, STATE_FILE, type StateSearch } from './state-files.ts'
+import { hasConfiguration, readBackendConfig } from './terraform-backend.ts'
 import {
   findTerraformCall,
   listFlagValues,
@@ -33,57 +34,79 @@ interface UserCommands {
 export interface ProtectionPlan {
   /** The calls of Terraform that are known from the text of the commands. */
   readonly parsedCalls: Readonly<Record<keyof UserCommands, readonly TerraformCall[]>>
-  /**
-   * The files that the calls of Vault Agent or Proxy can change, as far as the text of the commands shows those calls.
-   */
-  readonly agentFiles: readonly string[]
+  /** Lists the calls of Vault Agent or Proxy that the text of the commands shows, if they get these further variables. */
+  readonly listAgentCalls: (phase: keyof UserCommands, variables: Environment) => readonly AgentCall[]
   /** The files of an Agent that a script may start, with their content from before the setup. */
   readonly possibleAgentFiles: FileSnapshot
   readonly search: StateSearch
   readonly allowsRemoteState: boolean
 }
 
-/** Works out which files the user's commands could change. */
-export async function planProtection(...given: Parameters<typeof createPlan>): Promise<ProtectionPlan> {
-  await loadHclParser()
-  return createPlan(...given)
+interface Survey {
+  /** Whether `createPlan` needs the parser for HCL. */
+  readonly hasTerraform: boolean
+  readonly createPlan: () => ProtectionPlan
 }
 
-/** Does the work of `planProtection`, once the parser for HCL has been loaded. */
-export function createPlan(
+/**
+ * Works out which files the user's commands could change. Without a sign of Terraform, the parser for HCL is loaded
+ * only if a wrapper reports a call.
+ */
+export async function planProtection(...given: Parameters<typeof surveyCommands>): Promise<ProtectionPlan> {
+  const { hasTerraform, createPlan } = surveyCommands(...given)
+  if (hasTerraform) await loadHclParser()
+  return createPlan()
+}
+
+/** Does the part of `planProtection` that parses no file of Terraform. */
+export function surveyCommands(
   commands: UserCommands,
   allowsRemoteState: boolean,
   env: Environment,
   cwd: string = process.cwd(),
-): ProtectionPlan {
-  const parse = (command: UserCommand | undefined): readonly ProgramCall[] =>
-    command === undefined ? [] : listProgramCalls(command, cwd, { ...env, PATH: INHERITED_PATH })
-  const setupCalls = parse(commands.setup)
-  const mainCalls = commands.main.flatMap(parse)
+): Survey {
+  const parse = (phase: keyof UserCommands, variables: Environment = {}): readonly ProgramCall[] =>
+    (phase === 'setup' ? [commands.setup] : commands.main).flatMap((command) =>
+      command === undefined ? [] : listProgramCalls(command, cwd, { ...env, ...variables, PATH: INHERITED_PATH }),
+    )
+  const setupCalls = parse('setup')
+  const mainCalls = parse('main')
   const calls = [...setupCalls, ...mainCalls]
   const terraformCalls = calls.flatMap((call) => findTerraformCall(call) ?? [])
   const otherCalls = calls.filter((call) => findTerraformCall(call) === null)
   const named = [...new Set(otherCalls.flatMap((call) => listNamedPaths(call, env)))]
-  const configurations = named.filter((path) => findKind(path) === 'directory' && readBackend(path) !== null)
+  const configurations = named.filter((path) => findKind(path) === 'directory' && hasConfiguration(path))
 
   const extraArguments = Object.keys(env)
     .filter((name) => name.startsWith('TF_CLI_ARGS'))
     .map((name) => splitArguments(env[name]))
   const directories = [cwd, ...configurations, ...terraformCalls.map(({ directory }) => directory)]
-  const files = [
-    ...named.filter((path) => STATE_FILE.test(path)),
-    ...terraformCalls.flatMap(({ words, directory }) => listFlagFiles(words, directory)),
-    ...directories.flatMap((directory) => extraArguments.flatMap((words) => listFlagFiles(words, directory))),
-  ].flatMap((path) => [path, `${path}.backup`])
-  const search = startStateSearch(directories.map(resolveLinks), files, env['TF_DATA_DIR'] || '.terraform')
+  const found = searchDirectories(directories.map(resolveLinks))
+  const parsedCalls = { setup: setupCalls.flatMap(listKnownCalls), main: mainCalls.flatMap(listKnownCalls) }
+  const listNamedStates = (): readonly string[] =>
+    [
+      ...named.filter((path) => STATE_FILE.test(path)),
+      ...terraformCalls.flatMap(({ words, directory }) => listFlagFiles(words, directory)),
+      ...directories.flatMap((directory) => extraArguments.flatMap((words) => listFlagFiles(words, directory))),
+    ].flatMap((path) => [path, `${path}.backup`])
   return {
-    parsedCalls: { setup: setupCalls.flatMap(listKnownCalls), main: mainCalls.flatMap(listKnownCalls) },
-    agentFiles: otherCalls.flatMap((call) => [call, ...listCallsInScript(call)]).flatMap(listAgentFiles),
-    possibleAgentFiles: takeSnapshot(guessAgentFiles(named, cwd).filter((path) => findKind(path) === 'file')),
-    search,
-    allowsRemoteState,
+    hasTerraform: [found.configurations, extraArguments, ...Object.values(parsedCalls)].some(
+      ({ length }) => length > 0,
+    ),
+    createPlan: () => ({
+      parsedCalls,
+      listAgentCalls: (phase, variables) => parse(phase, variables).flatMap(listAgentCalls),
+      possibleAgentFiles: takeSnapshot(guessAgentFiles(named, cwd).filter((path) => findKind(path) === 'file')),
+      search: startStateSearch(found, listNamedStates(), env['TF_DATA_DIR'] || '.terraform'),
+      allowsRemoteState,
+    }),
   }
 }
+
+const listAgentCalls = (call: ProgramCall): readonly AgentCall[] =>
+  findTerraformCall(call) === null
+    ? [call, ...listCallsInScript(call)].flatMap((each) => findAgentCall(each) ?? [])
+    : []
 
 const listFlagFiles = (words: readonly string[], directory: string): readonly string[] => [
   ...listStateFlagFiles(words, directory),

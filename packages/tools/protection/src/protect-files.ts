@@ -12,14 +12,24 @@
 import { wasTokenRefused } from '@fourtwelve/test-cluster'
 import { UserError } from '@fourtwelve/text'
 import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { listAgentFiles } from './agent-files.ts'
+import { basename, dirname, join } from 'node:path'
+import type { AgentCall } from './agent-calls.ts'
+import { AgentGuard } from './agent-guard.ts'
 import { CallCopier } from './call-copier.ts'
 import { CallGuard } from './call-guard.ts'
 import { Evidence } from './evidence.ts'
-import { isSame, listChanges, readEntry, resolveLinks, type FileSnapshot, type SavedEntry } from './file-snapshot.ts'
+import {
+  hasSameOwner,
+  isSame,
+  listChanges,
+  readEntry,
+  resolveLinks,
+  type FileSnapshot,
+  type SavedEntry,
+} from './file-snapshot.ts'
 import { inheritEnvironment } from './inherited-environment.ts'
 import {
+  createAgentRefusal,
   createRefusal,
   describeError,
   describeRefusedToken,
@@ -38,7 +48,7 @@ import { appendPaths, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } fr
 import { readBackend } from './terraform-backend.ts'
 import type { TerraformCall } from './terraform-calls.ts'
 import { setEntry, TrackedFiles } from './tracked-files.ts'
-import { findKind, type Environment, type ProgramCall } from './user-commands.ts'
+import { INHERITED_PATH, type Environment } from './user-commands.ts'
 import { listTokenFiles } from './vault-files.ts'
 import { Wrappers, type Preparation } from './wrappers.ts'
 import { listWritablePaths, listWrittenPaths, predictWorkspaces } from './written-paths.ts'
@@ -49,7 +59,7 @@ interface ProtectionOptions {
 }
 
 /**
- * Saves copies of the token file and the local Terraform state, and returns the object that restores them. Throws
+ * Saves copies of the protected files, and returns the object that restores them. Throws
  * UserError if the files cannot be copied, or if the text of the setup shows a harmful call that no wrapper would see.
  */
 export function protectFiles(plan: ProtectionPlan, options: ProtectionOptions): Protection {
@@ -82,8 +92,7 @@ class Protection {
   readonly #options: ProtectionOptions
   readonly #copies: SavedCopies
   readonly #tokenFiles: readonly string[]
-  /** The files of Vault Agent or Proxy that existed before this run. */
-  readonly #agentFiles = new Set<string>()
+  readonly #agent: AgentGuard
   readonly #evidence: Evidence
   readonly #files: TrackedFiles
   readonly #replacer: Replacer
@@ -105,7 +114,7 @@ class Protection {
     this.#evidence = new Evidence(directory, this.#tokenFiles)
     this.#copier = new CallCopier(plan.search, copies)
     const listPaths = (): readonly string[] => [
-      ...new Set([...this.#copier.listPaths(), ...this.#tokenFiles, ...this.#agentFiles]),
+      ...new Set([...this.#copier.listPaths(), ...this.#tokenFiles, ...this.#agent.paths]),
     ]
     this.#files = new TrackedFiles({
       listPaths,
@@ -113,8 +122,14 @@ class Protection {
       evidence: this.#evidence,
       saveOriginals: (paths, originals) => copies.saveOriginals(paths, originals),
     })
+    this.#agent = new AgentGuard({
+      files: this.#files,
+      evidence: this.#evidence,
+      earlier: plan.possibleAgentFiles,
+      isNew: (path) => this.#copier.isNew(path),
+      say: options.say,
+    })
     this.#files.track(listPaths())
-    this.#protectAgentFiles(plan.agentFiles)
     this.#replacer = new Replacer(this.#files.current, copies)
     this.#guard = new CallGuard(plan.allowsRemoteState)
 
@@ -127,26 +142,32 @@ class Protection {
       ...this.#wrappers.activate(env['PATH']),
     }
     this.#expect(plan.parsedCalls.setup, {})
+    // The files of the main command are copied now, because the setup may overwrite them. Its calls are checked only
+    // after the setup, which may write their configuration.
+    this.#agent.expect(plan.listAgentCalls('main', {}), () => false)
+    this.#expectAgent('setup', {})
     this.tokenLog = join(directory, RUN_FILES.tokens)
     process.on('exit', this.end)
   }
 
   /**
    * Marks the start of the main command, also if there was no setup. Returns a function that undoes what our commands
-   * have done to the Terraform state and the token file since then. `variables` are those that the setup passes to the
+   * have done to the protected files since then. `variables` are those that the setup passes to the
    * main command.
    */
   endSetup(variables: Environment = {}): () => void {
     const { current, users, ours } = this.#files
-    const isOurState = (path: string): boolean =>
-      ours.has(path) && !this.#tokenFiles.includes(path) && !this.#agentFiles.has(path)
     this.throwIfRefused()
-    this.#examine()
-    // The setup's state is copied now, because it may be the only record of resources outside Vault.
-    const written = [...ours].filter(isOurState)
-    this.#replacer.copy(written)
-    warnOfTemporaryState(written, this.#files.original, this.#options.say)
     this.finalVariables = this.#wrappers.activate(variables['PATH'] ?? this.env['PATH'])
+    this.#agent.endSetup()
+    this.#expectAgent('main', variables)
+    this.#examine()
+    // What the setup has written is copied now, because a state may be the only record of resources outside Vault, and
+    // Agent may delete a file that somebody else has just written.
+    const written = [...ours].filter((path) => !this.#listPlainTokenFiles().includes(path))
+    this.#replacer.copy(written)
+    const states = written.filter((path) => !this.#agent.paths.has(path))
+    warnOfTemporaryState(states, this.#files.original, this.#options.say)
     this.#expect(this.#plan.parsedCalls.main, variables)
     const afterSetup = new Map(current)
     this.#afterSetup = afterSetup
@@ -156,8 +177,8 @@ class Protection {
       for (const path of this.#examine())
         if (!ours.has(path)) setEntry(afterSetup, path, current.get(path))
         else if (isSame(afterSetup.get(path), earlier.get(path))) setEntry(afterSetup, path, users.get(path))
-      const changed = listChanges(afterSetup, current).filter((path) => ours.has(path) && !this.#agentFiles.has(path))
-      for (const [path, reason] of this.#replacer.replace(changed, afterSetup, this.#tokenFiles))
+      const changed = listChanges(afterSetup, current).filter((path) => ours.has(path))
+      for (const [path, reason] of this.#replacer.replace(changed, afterSetup, this.#listPlainTokenFiles()))
         throw new UserError(`${showPath(path)} cannot be reset for the next run: ${reason}`)
       this.#expect(this.#plan.parsedCalls.main, variables)
     }
@@ -196,32 +217,37 @@ class Protection {
     }
   }
 
-  /** Copies those of an Agent's files that existed before this run. Throws UserError if that fails. */
-  #protectAgentFiles(paths: readonly string[]): void {
-    const [{ original }, earlier] = [this.#files, this.#plan.possibleAgentFiles]
-    const isOld = (path: string): boolean =>
-      original.has(path) || earlier.has(path) || (findKind(path) === 'file' && !this.#copier.isNew(path))
-    const old = [...new Set(paths)].filter(isOld)
-    this.#files.track(
-      old.filter((path) => !original.has(path)),
-      earlier,
-    )
-    for (const path of old) this.#agentFiles.add(path)
-    this.#evidence.reportAgentFiles(old)
+  /** Lists the token files that no Agent uses. They are replaced only if they hold a token of the test cluster. */
+  #listPlainTokenFiles(): readonly string[] {
+    return this.#tokenFiles.filter((path) => !this.#agent.paths.has(path))
   }
 
-  #prepareAgent(call: ProgramCall): Preparation {
+  #expectAgent(phase: 'setup' | 'main', variables: Environment): void {
+    const bypassesWrapper = ({ program, isDirect, env }: AgentCall): boolean => {
+      if (process.platform === 'win32' || !isDirect || basename(program) !== program) return true
+      const call = { program, env, followsPath: true }
+      return env['PATH'] !== INHERITED_PATH && !this.#wrappers.intercepts(call, this.#findSearchPath(variables))
+    }
+    this.#agent.expect(this.#plan.listAgentCalls(phase, variables), bypassesWrapper)
+  }
+
+  #prepareAgent(call: AgentCall): Preparation {
     try {
-      this.#protectAgentFiles(listAgentFiles(call))
+      for (const [path, entry] of this.#agent.prepare(call)) this.#afterSetup.set(path, entry)
       return { onEnd: null }
     } catch (error) {
-      this.#refusal ??= new UserError(`"${call.words[0]}" is refused: ${describeError(error)}`)
-      return { failure: describeError(error) }
+      const failure = describeError(error)
+      this.#refusal ??= createAgentRefusal(call, failure)
+      return { failure }
     }
   }
 
+  #findSearchPath(variables: Environment): string {
+    return this.finalVariables['PATH'] ?? variables['PATH'] ?? this.env['PATH'] ?? ''
+  }
+
   #expect(calls: readonly TerraformCall[], variables: Environment): void {
-    const searchPath = this.finalVariables['PATH'] ?? variables['PATH'] ?? this.env['PATH'] ?? ''
+    const searchPath = this.#findSearchPath(variables)
     const isIntercepted = (call: TerraformCall): boolean => this.#wrappers.intercepts(call, searchPath)
     for (const call of predictWorkspaces(calls).filter((each) => !isIntercepted(each))) {
       // A directory without Terraform files was probably parsed wrongly from a command such as `cd "$(pwd)/infra"`.
@@ -290,6 +316,7 @@ class Protection {
     appendPaths(directory, RUN_FILES.ending, [])
     this.#copier.releaseTemporary(this.#files)
     this.#files.examine()
+    for (const path of this.#agent.ofSetup) ours.delete(path)
     const restorable = listChanges(users, current).filter((path) => ours.has(path))
     const { handedOver, disputed } = handOverPaths(restorable, this.#files, this.#listOtherRuns())
     const failures = this.#replacer.replace(
@@ -307,11 +334,20 @@ class Protection {
     const undone = [...this.#replacer.replaced].filter(
       (path) => ours.has(path) && isSame(users.get(path), current.get(path)),
     )
+    const disowned = undone.flatMap((path) => {
+      const [wanted, found] = [users.get(path), current.get(path)]
+      const isWrong = typeof wanted === 'object' && typeof found === 'object' && !hasSameOwner(wanted, found)
+      return isWrong ? [[path, wanted] as const] : []
+    })
+    const { versions } = this.#replacer
+    const agentVersions = new Map([...versions].filter(([path]) => this.#agent.paths.has(path)))
     const outcome = {
+      disowned: new Map(disowned),
+      agentVersions,
       restored: undone.filter((path) => users.has(path)),
       deleted: undone.filter((path) => !users.has(path)),
       handedOver: handedOver.filter((path) => !disputed.includes(path)),
-      hasDiscarded: this.#replacer.hasCopies() || this.#copier.hasIntermediateCopies(),
+      hasDiscarded: versions.size > agentVersions.size || this.#copier.hasIntermediateCopies(),
       outsideResource: this.#replacer.outsideResource,
       left,
     }

@@ -2,10 +2,11 @@
  * Overwrites and deletes the user's files. All restoring goes through this class, so replaced content has a copy.
  */
 
+import { getOrCreate } from '@fourtwelve/protocol'
 import { UserError } from '@fourtwelve/text'
 import { isSame, readEntry, restoreEntry, type FileSnapshot, type SavedEntry } from './file-snapshot.ts'
 import { describeError } from './messages.ts'
-import type { SavedCopies } from './saved-copies.ts'
+import { DISCARDED, type SavedCopies } from './saved-copies.ts'
 import { isLocked, waitForLocks } from './state-locks.ts'
 import { isOutside, readState } from './state-resources.ts'
 import { setEntry } from './tracked-files.ts'
@@ -15,6 +16,8 @@ export class Replacer {
   readonly replaced: Set<string> = new Set()
   /** The first resource outside Vault that a copied state contains. */
   outsideResource: string | undefined
+  /** Maps each copied file to the folders that have a version of it. */
+  readonly versions: Map<string, string[]> = new Map()
   readonly #current: Map<string, SavedEntry>
   readonly #copies: SavedCopies
   /** The content that each file had when it was last copied. */
@@ -25,10 +28,6 @@ export class Replacer {
   constructor(current: Map<string, SavedEntry>, copies: SavedCopies) {
     this.#current = current
     this.#copies = copies
-  }
-
-  hasCopies(): boolean {
-    return this.#copied.size > 0
   }
 
   /** Copies the files into a new folder of discarded files, except those that are unchanged since their last copy. */
@@ -74,7 +73,9 @@ export class Replacer {
   #copyFile(path: string): void {
     const entry = this.#current.get(path)
     if (typeof entry !== 'object' || isSame(entry, this.#copied.get(path))) return
-    this.#copies.write(`discarded-${this.#folders}`, this.#current, [path])
+    const folder = `${DISCARDED}${this.#folders}`
+    this.#copies.write(folder, this.#current, [path])
+    getOrCreate(this.versions, path, () => []).push(folder)
     this.#copied.set(path, entry)
     this.outsideResource ??= readState(entry)
       .resources?.map(({ address }) => address)

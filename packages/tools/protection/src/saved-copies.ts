@@ -13,12 +13,15 @@ import * as fs from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { listNames, type FileSnapshot } from './file-snapshot.ts'
+import { formatMetadata } from './saved-metadata.ts'
 import type { Environment } from './user-commands.ts'
 
 /** The folder with the files as they were when the run started, or before the first call that could write them. */
 export const ORIGINALS: string = 'original'
 /** The folder with the newest content of the files that the user has changed during the run. */
 export const UPDATED: string = 'updated'
+/** The name of each folder with replaced files consists of this prefix and a number. */
+export const DISCARDED: string = 'discarded-'
 
 /** The files through which overlapping runs cooperate, and from which a later run learns that this one was killed. */
 export const RUN_FILES = {
@@ -34,6 +37,8 @@ export const RUN_FILES = {
   handedOver: 'handed-over-paths',
   /** Only format 2 has this log of the wrappers, whose paths are missing from its `expected-paths`. */
   calls: 'terraform-calls',
+  /** Has a record of `saved-metadata.ts` for each copy in `ORIGINALS` and `UPDATED`. */
+  metadata: 'modes-and-owners',
   tokens: 'token-digests',
   wrappers: 'wrappers',
   tokenHelper: 'token-helper',
@@ -43,7 +48,7 @@ export const RUN_FILES = {
 } as const
 
 /** A directory without a format file has format 1, whose lock, `saved-paths` and originals are read in the same way. */
-const FORMAT = 4
+const FORMAT = 5
 
 /** Maps the directory of each run of this process to the file descriptor of its lock. */
 const ownLocks = new Map<string, number>()
@@ -87,6 +92,8 @@ export class SavedCopies {
         if (typeof entry !== 'object') continue
         fs.mkdirSync(dirname(copy), { recursive: true, mode: 0o700 })
         this.#hideFromGit()
+        if (name === ORIGINALS || name === UPDATED)
+          fs.appendFileSync(join(this.directory, RUN_FILES.metadata), formatMetadata(name, path, entry))
         fs.writeFileSync(copy, entry.bytes, { mode: 0o600, flush: true })
         this.#digests.set(copy, computeDigest(entry.bytes))
       } catch (error) {

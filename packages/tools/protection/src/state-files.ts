@@ -40,16 +40,14 @@ export function listWithBackups(path: string): readonly string[] {
   return [...new Set([path, `${path}.backup`, ...backups])]
 }
 
+/** Searches `roots` and their subdirectories for Terraform's files, and parses none of them. */
+export const searchDirectories = (roots: readonly string[]): Walk => walk(roots, Infinity, DIRECTORIES_MAX)
+
 /**
- * Searches `roots` and their subdirectories for Terraform state. `named` has additional state files that the user's
- * commands name. `dataDirectory` is `.terraform`, or the value of `TF_DATA_DIR`.
+ * Continues from the result of `searchDirectories`. `named` has additional state files that the user's commands name.
+ * `dataDirectory` is `.terraform`, or the value of `TF_DATA_DIR`.
  */
-export function startStateSearch(
-  roots: readonly string[],
-  named: readonly string[],
-  dataDirectory: string,
-): StateSearch {
-  const first = walk(roots, Infinity, DIRECTORIES_MAX)
+export function startStateSearch(first: Walk, named: readonly string[], dataDirectory: string): StateSearch {
   // The state paths that the backends configure are read only once, at the start. An existing file that was discovered
   // only later would look as if the command had created it, and would be removed.
   const configured = first.configurations.flatMap((directory) => [
@@ -62,7 +60,7 @@ export function startStateSearch(
     configurations: first.configurations,
     levels: first.levels,
     listPaths() {
-      const { files, configurations } = walk(roots, first.levels ?? Infinity, Infinity)
+      const { files, configurations } = walk(first.roots, first.levels ?? Infinity, Infinity)
       const selections = [...first.configurations, ...configurations].flatMap((directory) =>
         ['environment', 'terraform.tfstate'].map((name) => resolve(directory, dataDirectory, name)),
       )
@@ -72,7 +70,8 @@ export function startStateSearch(
   }
 }
 
-interface Walk {
+export interface Walk {
+  readonly roots: readonly string[]
   readonly files: readonly string[]
   readonly configurations: readonly string[]
   readonly levels: number | null
@@ -94,9 +93,9 @@ function walk(roots: readonly string[], levelsMax: number, directoriesMax: numbe
       }
     }
     directories = below.filter((path) => !seen.has(path))
-    if (directories.length === 0) return { files, configurations, levels: null }
+    if (directories.length === 0) return { roots, files, configurations, levels: null }
     if (level >= levelsMax || seen.size + directories.length > directoriesMax)
-      return { files, configurations, levels: level }
+      return { roots, files, configurations, levels: level }
     for (const path of directories) seen.add(path)
   }
 }

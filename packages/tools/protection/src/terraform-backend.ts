@@ -33,11 +33,13 @@ const DEFAULT_BACKEND: Backend = { type: 'local', paths: [] }
  * files.
  */
 export function readBackend(directory: string): Backend | null {
-  if (listConfigurationFiles(directory).length === 0) return null
+  if (!hasConfiguration(directory)) return null
   const backends = readFiles(directory, ['backend', 'cloud']).flatMap(({ content }) => findBackends(content))
   const { type, paths } = backends.at(-1) ?? DEFAULT_BACKEND
   return { type, paths: type === 'local' ? paths.map((each) => makeAbsolute(directory, each)) : [] }
 }
+
+export const hasConfiguration = (directory: string): boolean => listConfigurationFiles(directory).length > 0
 
 /** Lists a configuration's files in the order in which Terraform reads them: by name, with override files last. */
 const listConfigurationFiles = (directory: string, files: RegExp = CONFIGURATION_FILE): readonly string[] =>

@@ -14,6 +14,8 @@ export interface TerraformCall {
   /** The subcommand, the arguments in `TF_CLI_ARGS`, and the call's own arguments, which override those. */
   readonly words: readonly string[]
   readonly env: Environment
+  /** Set for a call of another run. The backend that `init` has recorded is then enough, so no HCL is parsed. */
+  readonly hasRun?: true
 }
 
 const PROGRAM = /^(?:terraform|tofu)(?:[-_]?v?\d[\d.]*)?$/

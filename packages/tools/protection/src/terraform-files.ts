@@ -2,11 +2,10 @@
 
 import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
 import { tryJson } from '@fourtwelve/text'
-import { readFileSync } from 'node:fs'
-import { Language, Parser, type Node } from 'web-tree-sitter'
+import type { Node, Parser } from 'web-tree-sitter'
 
 export interface TerraformFile {
-  /** The file's content. An expression other than a plain string appears as `${EXPRESSION}`. */
+  /** The file's content. An expression other than a plain string or an object appears as `${EXPRESSION}`. */
   readonly content: JsonValue
   /**
    * The first line that could not be parsed, or null. If there is such a line, any block may be missing from `content`.
@@ -14,10 +13,11 @@ export interface TerraformFile {
   readonly badLine: number | null
 }
 
-/** Blocks are read down to this depth, because the settings that matter for protection are never nested deeper. */
+/** Blocks and objects are read down to this depth, because the settings that matter for protection are never nested deeper. */
 const BLOCK_LEVELS_MAX = 3
 const CACHED_FILES_MAX = 1_000
 
+let loading: Promise<Parser> | undefined
 let parser: Parser | undefined
 const parsed = new Map<string, TerraformFile>()
 
@@ -25,10 +25,8 @@ const parsed = new Map<string, TerraformFile>()
  * Loads the parser, which is WebAssembly and so loads only asynchronously. Await this before calling `parseTerraform`.
  */
 export async function loadHclParser(): Promise<void> {
-  if (parser !== undefined) return
-  await Parser.init()
-  const grammar = new URL(import.meta.resolve('@tree-sitter-grammars/tree-sitter-hcl/tree-sitter-hcl.wasm'))
-  parser = new Parser().setLanguage(await Language.load(readFileSync(grammar)))
+  loading ??= import('./hcl-parser.ts').then(({ createHclParser }) => createHclParser())
+  parser = await loading
 }
 
 export function parseTerraform(name: string, text: string): TerraformFile {
@@ -87,7 +85,7 @@ function convertBody(parent: Node, level: number, source: Source): JsonObject {
     if (expression !== undefined) endOfAttribute = item.endPosition.row
     const value =
       expression !== undefined
-        ? convertExpression(expression, read(expression))
+        ? convertExpression(expression, level, read)
         : labels.reduceRight<JsonValue>(
             (inner, label) => ({ [label]: inner }),
             level < BLOCK_LEVELS_MAX ? convertBody(item, level + 1, source) : {},
@@ -100,10 +98,18 @@ function convertBody(parent: Node, level: number, source: Source): JsonObject {
   return Object.fromEntries(fields)
 }
 
-const convertExpression = ({ namedChildren }: Node, text: string): string =>
-  namedChildren.length === 1 && namedChildren[0]?.firstNamedChild?.type === 'string_lit' && text.startsWith('"')
-    ? unquote(text)
-    : `\${${text}}`
+function convertExpression(expression: Node, level: number, read: (node: Node) => string): JsonValue {
+  const text = read(expression)
+  const inner = expression.namedChildren.length === 1 ? expression.firstNamedChild?.firstNamedChild : null
+  if (inner?.type === 'string_lit' && text.startsWith('"')) return unquote(text)
+  if (inner?.type !== 'object' || level >= BLOCK_LEVELS_MAX) return `\${${text}}`
+  return Object.fromEntries(
+    listChildren(inner, 'object_elem').flatMap((element) => {
+      const [key, value] = listChildren(element, 'expression')
+      return key && value ? [[unquote(read(key)), convertExpression(value, level + 1, read)]] : []
+    }),
+  )
+}
 
 function unquote(text: string): string {
   const value = tryJson(text)

@@ -107,13 +107,9 @@ export class TrackedFiles {
   #learnFromOtherRun(path: string, runs: readonly OtherRun[]): boolean {
     const run = runs.find(({ uses }) => uses(path, this.current.get(path)))
     if (run === undefined) return false
-    const copy = run.readUsersEntry(path)
+    const copy = run.readUsersEntry(path, this.users.get(path))
     // A run that has just ended has restored the file.
-    const entry = copy === null ? readEntry(path) : copy
-    const known = this.users.get(path)
-    // A copy has only the bytes of a file, and not its mode or its symbolic link.
-    const isFile = typeof entry === 'object' && typeof known === 'object'
-    setEntry(this.users, path, isFile ? { ...known, bytes: entry.bytes } : entry)
+    setEntry(this.users, path, copy === null ? readEntry(path) : copy)
     return true
   }
 }

@@ -7,7 +7,7 @@
  */
 
 import { shellQuote } from '@fourtwelve/text'
-import { AGENT_SUBCOMMANDS } from './agent-files.ts'
+import { AGENT_SUBCOMMANDS, AGENT_VARIABLES, findAgentCall, type AgentCall } from './agent-calls.ts'
 import { findTerraformCall, STATE_CHANGES, type TerraformCall } from './terraform-calls.ts'
 import type { ProgramCall } from './user-commands.ts'
 
@@ -63,12 +63,13 @@ ${formatRunProgram(settings)}
 
 /**
  * Returns the script that wraps `vault` or `bao`. It reports only calls of Agent or Proxy, so that others lose no time.
+ * The values of `AGENT_VARIABLES` follow the call's arguments.
  */
 export const formatVaultWrapper = (settings: WrapperSettings): string => `#!${settings.shell}
 ${formatRequestCopies(settings)}
 prepare_call() {
   chdir= suffix=
-  request_copies "$@" 2>/dev/null
+  request_copies "$@" ${AGENT_VARIABLES.map((name) => `"$${name}"`).join(' ')} 2>/dev/null
   [ "$answer" = ${COPIED} ] && return
   printf 'fourtwelve: "%s" was not run:\\n  %s\\n' "${settings.name} $1" "$answer" >&2
   return 1
@@ -203,3 +204,11 @@ export function parseReports(text: string): readonly ProgramCall[] {
 /** Converts a wrapper's report to a call of Terraform. The program's name is added, because a report lacks it. */
 export const toTerraformCall = (report: ProgramCall): TerraformCall | null =>
   findTerraformCall({ ...report, words: ['terraform', ...report.words] })
+
+/** Converts the report of the wrapper of `vault` or `bao` to a call. Returns null for a report of Terraform's wrapper. */
+export function toAgentCall(report: ProgramCall): AgentCall | null {
+  if (!AGENT_SUBCOMMANDS.includes(report.words[0] ?? '')) return null
+  const values = report.words.slice(-AGENT_VARIABLES.length)
+  const env = Object.fromEntries(AGENT_VARIABLES.map((name, at) => [name, values[at]]))
+  return findAgentCall({ ...report, words: ['vault', ...report.words.slice(0, -values.length)], env })
+}

@@ -3,10 +3,12 @@
 import { showControlCharacters } from '@fourtwelve/text'
 import * as fs from 'node:fs'
 import { delimiter, isAbsolute, join, resolve } from 'node:path'
-import { AGENT_SUBCOMMANDS } from './agent-files.ts'
+import type { AgentCall } from './agent-calls.ts'
 import { listNames } from './file-snapshot.ts'
+import { describeError } from './messages.ts'
 import { readRunFile } from './saved-copies.ts'
 import type { TerraformCall } from './terraform-calls.ts'
+import { loadHclParser } from './terraform-files.ts'
 import { findKind, INHERITED_PATH, isExecutable, type Environment, type ProgramCall } from './user-commands.ts'
 import {
   COPIED,
@@ -15,6 +17,7 @@ import {
   formatVaultWrapper,
   parseReports,
   REPORT_END,
+  toAgentCall,
   toTerraformCall,
 } from './wrapper-script.ts'
 
@@ -24,7 +27,7 @@ export type Preparation = { readonly failure: string } | { readonly onEnd: (() =
 /** Has a function for each kind of wrapped program, which copies the files that a call of that program can write. */
 interface Preparers {
   readonly terraform: (call: TerraformCall) => Preparation
-  readonly agent: (call: ProgramCall) => Preparation
+  readonly agent: (call: AgentCall) => Preparation
 }
 
 const TERRAFORM_PROGRAMS = ['terraform', 'tofu']
@@ -65,7 +68,10 @@ export class Wrappers {
    * Returns whether a call from the text of a command is sure to reach a wrapper if it runs. `searchPath` is the `PATH`
    * that the command starts with.
    */
-  intercepts({ program, followsPath, env }: TerraformCall, searchPath: string): boolean {
+  intercepts(
+    { program, followsPath, env }: Pick<TerraformCall, 'program' | 'followsPath' | 'env'>,
+    searchPath: string,
+  ): boolean {
     const own = this.#locate(program)
     if (!followsPath || !PROGRAMS.includes(program) || !isExecutable(join(own, program))) return false
     const entries = (env['PATH'] ?? '').replaceAll(INHERITED_PATH, () => searchPath).split(delimiter)
@@ -78,6 +84,7 @@ export class Wrappers {
 
   stop(): void {
     clearInterval(this.#timer)
+    this.#timer = undefined
   }
 
   #locate(name: string): string {
@@ -122,23 +129,32 @@ export class Wrappers {
     return REPORT_END
   }
 
-  #choosePreparer(report: ProgramCall): (() => Preparation) | null {
-    if (AGENT_SUBCOMMANDS.includes(report.words[0] ?? '')) return () => this.#prepare.agent(report)
-    const call = toTerraformCall(report)
-    return call === null ? null : () => this.#prepare.terraform(call)
+  /** Returns the function that prepares a reported call, once everything that the function needs has been loaded. */
+  async #choosePreparer(report: ProgramCall): Promise<() => Preparation> {
+    const [agentCall, call] = [toAgentCall(report), toTerraformCall(report)]
+    if (agentCall !== null) return () => this.#prepare.agent(agentCall)
+    if (call === null) return () => ({ failure: 'fourtwelve does not understand this call' })
+    return loadHclParser().then(
+      () => () => this.#prepare.terraform(call),
+      (error: unknown) => () => ({ failure: `the parser for HCL cannot be loaded: ${describeError(error)}` }),
+    )
   }
 
   #answerRequests(): void {
     for (const id of listNames(this.#requests)) {
       const [report] = parseReports(readRunFile(this.#requests, id))
-      const prepare = report === undefined ? null : this.#choosePreparer(report)
-      if (prepare === null) continue
-      try {
-        fs.rmSync(join(this.#requests, id))
-        fs.writeFileSync(join(this.#answers, id), `${showControlCharacters(this.#answer(id, prepare))}\n`)
-      } catch {
-        // A wrapper that gets no answer, as on a full disk, refuses the call at its time limit.
-      }
+      if (report !== undefined) void this.#answerRequest(id, report)
+    }
+  }
+
+  async #answerRequest(id: string, report: ProgramCall): Promise<void> {
+    try {
+      fs.rmSync(join(this.#requests, id))
+      const prepare = await this.#choosePreparer(report)
+      if (this.#timer === undefined) return
+      fs.writeFileSync(join(this.#answers, id), `${showControlCharacters(this.#answer(id, prepare))}\n`)
+    } catch {
+      // A wrapper that gets no answer, as on a full disk, refuses the call at its time limit.
     }
   }
 }

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path'
 import { listNames, resolveLinks, resolvePath } from './file-snapshot.ts'
 import { readSavedPlan } from './saved-plan.ts'
 import { WORKSPACES } from './state-files.ts'
-import { listBackendPaths, readText, type BackendPath } from './terraform-backend.ts'
+import { listBackendPaths, readInitializedBackend, readText, type BackendPath } from './terraform-backend.ts'
 import { listFlagValues, listOperands, listStateFlagFiles, type TerraformCall } from './terraform-calls.ts'
 import { findKind } from './user-commands.ts'
 
@@ -83,7 +83,10 @@ function locateCurrent(call: TerraformCall): Location {
   const { directory } = call
   const plan = readSavedPlan(call)
   const planned = plan === 'unreadable' ? undefined : plan?.backend.paths
-  return locate(planned ?? listBackendPaths(directory, locateDataDirectory(call)), directory)
+  if (planned !== undefined) return locate(planned, directory)
+  const data = locateDataDirectory(call)
+  if (call.hasRun === true) return locate(readInitializedBackend(directory, data)?.paths ?? [], directory)
+  return locate(listBackendPaths(directory, data), directory)
 }
 
 function locate(configured: readonly BackendPath[], directory: string): Location {

@@ -6,7 +6,7 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { createPlan } from '../dist/plan-protection.js'
+import { surveyCommands } from '../dist/plan-protection.js'
 import { protectFiles } from '../dist/protect-files.js'
 import { loadHclParser } from '../dist/terraform-files.js'
 
@@ -28,7 +28,8 @@ export function createProject(files: Record<string, string | Buffer>, variables:
   const env = { HOME: join(root, 'home'), ...variables }
   const said: string[] = []
   const say = (...lines) => said.push(lines.join('\n'))
-  const plan = (setup, allows = false, main = setup) => createPlan({ setup, main: [main] }, allows, env, at('.'))
+  const plan = (setup, allows = false, main = setup) =>
+    surveyCommands({ setup, main: [main] }, allows, env, at('.')).createPlan()
   const protect = (setup = 'tofu apply', { main = setup, allows = false } = {}) =>
     protectFiles(plan(setup, allows, main), { env, say })
   /** Starts and ends a run, in which only the text of the command is checked. */

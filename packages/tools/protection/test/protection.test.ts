@@ -5,7 +5,7 @@ import { devNull } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { inheritEnvironment } from '../dist/inherited-environment.js'
-import { createPlan } from '../dist/plan-protection.js'
+import { surveyCommands } from '../dist/plan-protection.js'
 import { protectFiles } from '../dist/protect-files.js'
 import { listVaultVariables } from '../../../fourtwelve/dist/cluster/client-variables.js'
 import { DIALECTS } from '@fourtwelve/protocol'
@@ -78,6 +78,31 @@ describe('a remote state, in a call that no wrapper sees', () => {
   ])('refuses %j, whose directory it cannot tell', (command) =>
     expect(() => createProject({ 'infra/main.tf': S3 }).check(command)).toThrow(/unknown.*infra\skeeps/s),
   )
+})
+
+describe('the address of another server', () => {
+  const require = (requirement: string) => `terraform {\n required_providers {\n ${requirement}\n }\n}\n`
+  const provide = (name: string) => `provider "${name}" {\n address = "https://a.invalid"\n}\n`
+  const OPENBAO = require('openbao = { source = "hashicorp/vault" }')
+
+  test.each([
+    [true, { 'a.tf': OPENBAO + provide('openbao') }],
+    [true, { 'a.tf': provide('b'), 'b.tf': require('b = {\n version = "4"\n "source" : "a.invalid/Team/Vault"\n}') }],
+    [true, { 'a.tf': require('b = { source = "hashicorp/vault", configuration_aliases = [b.c] }') + provide('b') }],
+    [true, { 'a.tf': require('vault = "~> 3"') + provide('vault') }],
+    [
+      true,
+      { 'a.tf': provide('b'), 'b.tf.json': '{"terraform":{"required_providers":{"b":{"source":"hashicorp/vault"}}}}' },
+    ],
+    [true, { 'a.tf': 'module "m" { source = "./m" }', 'm/a.tf': OPENBAO + provide('openbao') }],
+    [true, { 'a.tf': OPENBAO, 'tests/a.tftest.hcl': provide('openbao') }],
+    [false, { 'a.tf': OPENBAO + provide('consul') }],
+    [false, { 'a.tf': require('vault = { source = "team/keyvault" }') + provide('vault') }],
+  ])('is refused (%s) by the source of its provider, in %j', (isRefused, files) => {
+    const run = () => createProject(files).check('tofu test')
+    if (isRefused) expect(run).toThrow('https://a.invalid')
+    else expect(run).not.toThrow()
+  })
 })
 
 describe('local files', () => {
@@ -218,6 +243,38 @@ describe('local files', () => {
     expect(said).toEqual([expect.stringContaining('an earlier run was killed')])
   })
 
+  test.skipIf(process.platform === 'win32').each([2, 3, 4])(
+    'the copies of a killed run in format %i are reported, and stay whole with its directory of links',
+    (format) => {
+      const { protect, write, read, at, said } = createProject({ sink: 'new', '../home/notes': 'notes' })
+      const run = '../home/.local/state/fourtwelve/saved/20270102T091500-4711-Xa3bQ9'
+      const stored = {
+        format: `${format}\n`,
+        lock: '99999999',
+        'saved-paths': `${at('sink')}\0`,
+        [join('original', at('sink'))]: 'mine',
+        'token-helper/home/created': 'created',
+      }
+      for (const [name, text] of Object.entries(stored)) write(`${run}/${name}`, text)
+      fs.symlinkSync(at('../home/notes'), at(`${run}/token-helper/home/notes`))
+      protect().end()
+      expect(said).toEqual([expect.stringMatching(/an earlier run was killed before it restored .*sink/)])
+      expect(Object.keys(stored).map((name) => read(`${run}/${name}`))).toEqual(Object.values(stored))
+      expect(read(`${run}/token-helper/home/notes`)).toBe('notes')
+    },
+  )
+
+  test('a live run in format 4, which stores no modes, provides the original of a state', () => {
+    const { protect, write, read } = createProject({ 'terraform.tfstate': 'mine' })
+    const earlier = protect()
+    fs.rmSync(join(earlier.tokenLog, '..', 'modes-and-owners'))
+    write('terraform.tfstate', 'temporary')
+    const later = protect()
+    earlier.end()
+    later.end()
+    expect(read('terraform.tfstate')).toBe('mine')
+  })
+
   test('a live run in format 2 provides the original of a state that its wrapper has logged', () => {
     const { protect, write, read, at, store } = createProject({ 'terraform.tfstate': 'mine' })
     const earlier = protect('make')
@@ -312,7 +369,7 @@ describe('local files', () => {
 
   test('a search from the home directory does not take the copies for state', () => {
     const { env, write, at, listCopies } = createProject({ 'terraform.tfstate': state('mine') })
-    const plan = createPlan({ setup: 'tofu -chdir=work apply', main: [] }, false, env, at('..'))
+    const plan = surveyCommands({ setup: 'tofu -chdir=work apply', main: [] }, false, env, at('..')).createPlan()
     const protection = protectFiles(plan, { env, say: () => undefined })
     write('terraform.tfstate', state('new'))
     protection.endSetup()()

@@ -29,7 +29,7 @@ The command gets these environment variables:
   FOURTWELVE_READY_FILE  a JSON file with these values, which fourtwelve ctl uses to find the cluster
 
 The variables for your real server and login are removed, such as VAULT_NAMESPACE, VAULT_MFA and VAULT_HEADERS.
-What your commands write to ~/.vault-token, to local Terraform state and to existing files of Vault Agent is undone afterwards. A call of Terraform that would change a remote state or an existing resource outside Vault is refused. See docs/guides/your-files.md.
+What your commands write to ~/.vault-token, to local Terraform state and to the existing files that the configuration of Vault Agent or Proxy names is undone afterwards. A call of Terraform that would change a remote state or an existing resource outside Vault is refused, and so is an Agent whose files cannot be known beforehand. Your commands really run, and so does the command of an Agent's template. See docs/guides/your-files.md.
 With --dialect openbao, the command gets BAO_ADDR, BAO_TOKEN and BAO_CACERT too, and the 429 of a standby that is behind counts in place of the 412.
 The cluster listens on free ports, so several can run at the same time.
 After a crash of the active node, another one takes over within two seconds.

@@ -17,7 +17,12 @@ test('the output and the error lose the secrets of the environment and of Vault'
   }))
   const given = { secrets: [{ path: 'secret/data/app', fields: { dsn: 'from-vault' } }] }
   const env = { DB_PASSWORD: 'from-the-environment', REGION: 'eu-west-1', PWD: 'in /work' }
-  const masked = maskReport({ trials, warnings: [], findings: [] }, ['client'], {}, { given, variables: {}, env, fileTokens: [] })
+  const masked = maskReport(
+    { trials, warnings: [], findings: [] },
+    ['client'],
+    {},
+    { given, variables: {}, env, fileTokens: [] },
+  )
   expect(masked.trials[0]).toMatchObject({
     output: 'in /work: REDACTED, REDACTED, eu-west-1',
     error_line: 'Error: REDACTED …',

@@ -1,9 +1,8 @@
 auto_auth {
   method "approle" {
     config = {
-      role_id_file_path                   = "role-id"
-      secret_id_file_path                 = "secret-id"
-      remove_secret_id_file_after_reading = false
+      role_id_file_path   = "role-id"
+      secret_id_file_path = "secret-id"
     }
   }
 }

@@ -6,7 +6,13 @@ import { dialectOf, type DialectName } from '@fourtwelve/protocol'
 import { parseScenario, USUAL_SITUATION, type ServeConfig } from '@fourtwelve/scenario'
 import { chooseDefaultBalancer, type BalancerMode } from '@fourtwelve/test-cluster/preflight'
 import { joinWords, UserError } from '@fourtwelve/text'
-import { checkServeFlags, listTestFlags, readServeConfig, RESTORE_SETTING, type ServeFlags } from '../../../cluster/options.ts'
+import {
+  checkServeFlags,
+  listTestFlags,
+  readServeConfig,
+  RESTORE_SETTING,
+  type ServeFlags,
+} from '../../../cluster/options.ts'
 import { readMitigation } from '../../../inputs/mitigation-option.ts'
 import { rememberFiles } from '../../../inputs/repeated-file.ts'
 import type { Io } from '../../../terminal/io.ts'
