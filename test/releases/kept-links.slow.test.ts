@@ -43,7 +43,7 @@ test('the same command now finds the failures that the links hid, and does not m
   const { out: fresh } = await runOnFiles(FOLDER, `${SWEEP} --shard 1/2`)
   expect(countFailed(readReleased(FOLDER, 'sweep-1.part'))).toEqual([0, 0])
   expect(Math.min(...countFailed(fresh))).toBeGreaterThan(0)
-  expect(JSON.parse(fresh)).toMatchObject({ version: 14, points: [{ replaces_links: true }, { replaces_links: true }] })
+  expect(JSON.parse(fresh)).toMatchObject({ version: 15, points: [{ replaces_links: true }, { replaces_links: true }] })
   for (const names of ['fresh sweep-2.part', 'sweep-2.part fresh'])
     expect(await runOnFiles(FOLDER, `merge ${names}`, { fresh })).toMatchObject({
       code: 4,

@@ -1,7 +1,7 @@
 /** Computes the waits between retries from a client's formula. */
 
-import { micros, type Micros } from '@fourtwelve/protocol'
-import type { Backoff, RetryPolicy, Wait } from './client-policy.ts'
+import { micros, sumBy, type Micros } from '@fourtwelve/protocol'
+import { NO_TIMEOUT, type Backoff, type RetryPolicy, type Wait } from './client-policy.ts'
 
 const NO_JITTER = { min: 1, max: 1 }
 
@@ -35,3 +35,7 @@ export const listWaits = (retry: RetryPolicy): readonly Wait[] =>
         min: computeWait(retry, at + 1, 0),
         max: computeWait(retry, at + 1, 1),
       }))
+
+/** Returns how many of these waits can end before a call's timeout. */
+export const countRetriesInTime = (waits: readonly Wait[], timeout: Micros): number =>
+  waits.filter((_, at) => timeout === NO_TIMEOUT || sumBy(waits.slice(0, at + 1), ({ min }) => min) < timeout).length

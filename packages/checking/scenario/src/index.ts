@@ -155,4 +155,11 @@ export {
 } from './schema/condition-bounds.ts'
 export { expandFile } from './expand/expand-file.ts'
 export { isRequestRow } from './expand/rows.ts'
-export { dropOwnPolicies, findSender, hasOwnPolicy } from './model/request-policy.ts'
+export {
+  AS_WRITTEN,
+  dropOwnPolicies,
+  findSender,
+  hasOwnPolicy,
+  hasOwnRetries,
+  listStatedRetries,
+} from './model/request-policy.ts'

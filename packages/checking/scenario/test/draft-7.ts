@@ -60,8 +60,14 @@ const RULES: Readonly<Record<string, Rule>> = {
     }),
   additionalProperties: (wanted, value, schema) => {
     const listed = new Set(entries(schema['properties']).map(([key]) => key))
-    return entries(value).every(([key, inner]) => listed.has(key) || obeys(wanted, inner))
+    const fitsPattern = (key: string) => entries(schema['patternProperties']).some(([one]) => new RegExp(one).test(key))
+    return entries(value).every(([key, inner]) => listed.has(key) || fitsPattern(key) || obeys(wanted, inner))
   },
+  patternProperties: (wanted, value) =>
+    entries(wanted).every(([pattern, schema]) =>
+      entries(value).every(([key, inner]) => !new RegExp(pattern).test(key) || obeys(schema, inner)),
+    ),
+  minProperties: (wanted, value) => !isJsonObject(value) || entries(value).length >= Number(wanted),
   propertyNames: (wanted, value) => entries(value).every(([key]) => obeys(wanted, key)),
   anyOf: (wanted, value) => each(wanted).some((schema) => obeys(schema, value)),
   oneOf: (wanted, value) => each(wanted).filter((schema) => obeys(schema, value)).length === 1,

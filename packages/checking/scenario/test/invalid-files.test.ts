@@ -33,7 +33,7 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   ['lag: soon', 'f.yaml:6:6: lag: must be a duration such as 250ms or 1m30s, not "soon"'],
   [
     'lag: true',
-    'f.yaml:6:6: lag: must be a duration such as 250ms, a range such as 300ms..3s, the word raft, or a mapping with `dist`',
+    'f.yaml:6:6: lag: must be a duration such as 250ms, a range such as 300ms..3s, the word raft, or percentiles such as { p50: 15ms, p99: 400ms }',
   ],
   ['lag: 300..3s', 'f.yaml:6:6: lag: missing unit: give each end one, as in 300ms..3s'],
   ['lag: 3s..1s', 'f.yaml:6:6: lag: the shorter time comes first: write 1s..3s'],

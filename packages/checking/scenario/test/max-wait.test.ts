@@ -1,9 +1,9 @@
 import { decide, type ClientPolicy } from '@fourtwelve/client'
 import { DIALECTS, micros, milliseconds, seconds } from '@fourtwelve/protocol'
-import { MITIGATIONS, resolvePolicy } from '@fourtwelve/scenario'
+import { interpretScenario, MITIGATIONS, resolvePolicy } from '@fourtwelve/scenario'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { goodScenario } from './read-valid-file.ts'
+import { goodScenario, problemLines } from './read-valid-file.ts'
 
 /** Returns the waits of a client that gets only 412s. `unit` is the random number of each wait. */
 function listWaits(policy: ClientPolicy, unit: number): number[] {
@@ -22,7 +22,11 @@ function readPolicy(keys: string): ClientPolicy {
 
 test('no preset waits longer than `max_wait`, whatever `max` and `min` say', () => {
   const time = fc.integer({ min: 0, max: 5000 }).map(milliseconds)
-  const retry = fc.record({ max: fc.option(fc.nat(12)), min: fc.option(time), maxWait: time })
+  const shape = fc.oneof(
+    fc.record({ min: fc.option(time), factor: fc.integer({ min: 1, max: 100 }) }, { requiredKeys: ['min'] }),
+    fc.record({ min: fc.constant(null), waits: fc.array(time, { minLength: 1 }) }),
+  )
+  const retry = fc.tuple(shape, fc.option(fc.nat(12)), time).map(([keys, max, maxWait]) => ({ ...keys, max, maxWait }))
   fc.assert(
     fc.property(retry, fc.constantFrom(0, 0.5, 0.999), (override, unit) => {
       const waits = MITIGATIONS.flatMap((preset) =>
@@ -89,4 +93,36 @@ test('`max_wait` does not shorten a wait that the server asks for', () => {
   const attempt = { number: 1, elapsed: micros(0), status: 429, retryAfter: '2' }
   const policy = readPolicy('mitigation: go, retry: { max_wait: 100ms }')
   expect(decide(policy, attempt, 0)).toEqual({ kind: 'retry', after: seconds(2) })
+})
+
+test.each([
+  ['retry: { max: 1 }', [412]],
+  ['client: hvac, retry: { max: 1 }', [412]],
+  ['mitigation: go, retry: { waits: [1ms] }', [412, 429, 503, 'lost']],
+  ['mitigation: go, retry: { on: [404, 0] }', [404, 'lost']],
+  ['mitigation: hvac-retry, retry: { on: [503] }', [503]],
+])('with %s, a client retries %j', (keys, statuses) => {
+  const isRetried = (status: number | 'lost'): boolean =>
+    decide(readPolicy(keys), { number: 1, elapsed: micros(0), status, retryAfter: '1' }, 0).kind === 'retry'
+  expect(([404, 412, 429, 503, 'lost'] as const).filter(isRetried)).toEqual(statuses)
+})
+
+test.each(['waits: [5ms]', 'min: 5ms, factor: 2'])('`%s` wins over a Retry-After', (keys) => {
+  const attempt = { number: 1, elapsed: micros(0), status: 429, retryAfter: '2' }
+  expect(decide(readPolicy(`mitigation: go, retry: { ${keys} }`), attempt, 0)).toEqual({ kind: 'retry', after: 5000 })
+})
+
+test('a program that is guessed from the name of a client does not change its waits', () => {
+  const text = 'duration: 1s\nclients: [{ name: hvac, arrival: once, flow: [get: a], retry: { max: 2, min: 5ms } }]'
+  const [client] = interpretScenario(goodScenario(text), { guessesPrograms: true }).clients
+  expect([client.program, listWaits(resolvePolicy(client, DIALECTS.vault), 0)]).toEqual(['hvac', [5000, 5000]])
+})
+
+test.each([
+  ['waits: [1s], min: 1s, factor: 2', '`waits` already states every wait: remove `min` and `factor`'],
+  ['max: 1, on: [200]', 'must be a status from 400 to 599, or 0 for no response, not 200'],
+  ['max: 1, factor: 0.5', 'must be at least 1, not 0.5'],
+])('`%s` is refused', (keys, message) => {
+  const text = `duration: 1s\nclients: [{ name: c, arrival: once, flow: [get: a], retry: { ${keys} } }]`
+  expect(problemLines(text)).toEqual([expect.stringContaining(message)])
 })

@@ -13,7 +13,7 @@ export const addClusterOptions = (command: Command): Command =>
     .option('--clusters <n>', 'number of clusters with performance replication (default: 1)', readClusters)
     .option(
       '--lag <lag>',
-      'lag of every link: 400ms, a distribution, or raft, which is that of a healthy cluster: up to 100ms (default: raft)',
+      'lag of every link: 400ms, any form of a scenario file, or raft, which is that of a healthy cluster: up to 100ms (default: raft)',
     )
     .option('--config <file>', 'a configuration in YAML, or that of a Vault or OpenBao server in HCL or JSON')
     .option('--set <path=value>', 'override a value of the configuration (repeatable)', readSetting)

@@ -10,7 +10,7 @@ import { type Finding, type Verdict } from '@fourtwelve/checker'
 import { PART_FIELDS, UNMET_LIST, type Part, type PartFormat } from '../shards/part.ts'
 
 /** Raise this number when a release changes how seeds are run or judged, so that saved seeds are run again. */
-export const FILE_RESULT_VERSION = 11
+export const FILE_RESULT_VERSION = 12
 
 export interface FileFinding {
   readonly seed: number
@@ -33,9 +33,9 @@ export interface FileResult extends Part, FileTotals {
    * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`. The later formats
    * differ in how their seeds were run, and format 8 also adds `forwarded_reads`. Format 9 adds `kept_lags` and
    * `unmet_conditions`. Format 10 adds `findings` and the fields that they are decided from. Format 11 has also
-   * tried unlucky routes, and single outages during a job.
+   * tried unlucky routes, and single outages during a job. In format 12, `retry` no longer borrows the Go client's waits.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12
   readonly verdict: Verdict
   readonly findings?: readonly Finding[] | undefined
   /** These findings do not depend on the seeds, so all shards have the same. */
@@ -69,7 +69,7 @@ const findingList = z.array(
 
 const schema: z.ZodType<FileResult> = z.object({
   kind: z.literal('fuzz-file'),
-  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]),
+  version: z.literal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]),
   command: PART_FIELDS.command,
   digest: PART_FIELDS.digest,
   earlier_digests: texts.exactOptional(),

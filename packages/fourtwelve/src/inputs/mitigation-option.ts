@@ -9,7 +9,13 @@ import {
   tryMitigation,
   type Mitigation,
 } from '@fourtwelve/comparison'
-import { countStatedRetries, getWrittenName, statesRetry, resolvePolicy, type Scenario } from '@fourtwelve/scenario'
+import {
+  countStatedRetries,
+  getWrittenName,
+  listStatedRetries,
+  resolvePolicy,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { count, joinWords, UserError } from '@fourtwelve/text'
 import { listWaits } from '@fourtwelve/client'
 import { dialectOf } from '@fourtwelve/protocol'
@@ -46,11 +52,11 @@ export const listMitigationFindings = (mitigation: Mitigation, scenario: Scenari
 
 /** Warns if the mitigation gives another preset to a client with its own `retry`, which is then dropped. */
 function listReplacedRetries(mitigation: Mitigation, scenario: Scenario): readonly string[] {
-  const stating = new Set(scenario.clients.filter(({ retry }) => statesRetry(retry)).map(getWrittenName))
+  const stating = new Set(scenario.clients.filter((client) => listStatedRetries(client).length > 0).map(getWrittenName))
   if (stating.size === 0) return []
   const changed = tryMitigation(mitigation, scenario)
   if ('reason' in changed) return []
-  const plain = changed.clients.filter(({ retry }) => !statesRetry(retry)).map(getWrittenName)
+  const plain = changed.clients.filter((client) => listStatedRetries(client).length === 0).map(getWrittenName)
   const names = [...stating].filter((name) => plain.includes(name))
   if (names.length === 0) return []
   return [

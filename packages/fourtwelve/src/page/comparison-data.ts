@@ -40,7 +40,7 @@ import {
   type ComparisonReport,
 } from '@fourtwelve/report'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
-import { hasHandOver, type Scenario } from '@fourtwelve/scenario'
+import { AS_WRITTEN, hasOwnRetries, hasHandOver, type Scenario } from '@fourtwelve/scenario'
 import { isDeepStrictEqual } from 'node:util'
 import { readPlayground } from './write-page.ts'
 
@@ -78,6 +78,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     scenarios: [],
     rows: rows.map((row, at): ComparedRow => ({
       mitigation: row.mitigation,
+      ...(row.mitigation === 'none' && scenario.clients.some(hasOwnRetries) && { title: AS_WRITTEN }),
       phrase: results[at]?.mitigation.changes.map(({ phrase }) => phrase).join(', and ') ?? '',
       change: row.change,
       failed: row.failed_share,

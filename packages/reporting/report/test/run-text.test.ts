@@ -183,7 +183,8 @@ client  mitigation  operations  requests  ok  412  forwarded  retries  failed 41
 client  go                   2         2   1    1          0        0           1  50us  700us  700us       0s       0s
 idle    none                 0         0   0    0          0        0           0    0s     0s     0s       0s       0s
 
-client (preset go) retries after waits of 1s..1.5s and 2s..3s. It gives up after 3s..4.5s.
+client (preset go) retries 412, 429, 5xx and no response after waits of 1s..1.5s and 2s..3s. It
+gives up after 3s..4.5s.
 idle (preset none) does not retry.
 
 faults       at 200ms: cut n0->n1

@@ -66,6 +66,7 @@ export { createLinkGate, type LinkGate } from './link-gate.ts'
 export {
   createDistribution,
   DISTRIBUTIONS,
+  fitLognormal,
   MAX_LAG,
   quantileOf,
   sampler,

@@ -13,7 +13,7 @@ import { listQuickestJobs, replaceClient } from './pauses.ts'
 import { ON_STANDBY, restrictRoute } from './routes.ts'
 import { planSchedule, routeFirstJob } from './schedule.ts'
 import { chooseLag, SEARCHED_LAG_MAX, type LagLimit } from './search-lags.ts'
-import { findRenewedTtl, WAIT_MAX } from './short-tokens.ts'
+import { findRenewedTtl, findRequestTimeMax } from './short-tokens.ts'
 import { dryRun } from '../measuring/dry-run.ts'
 import { hasStandbyReads } from '../mitigations/standby-reads.ts'
 import { refusePreflights } from '../workloads/kv-preflight.ts'
@@ -54,7 +54,8 @@ async function failsAfterRefusedPreflight(workload: Workload, limit: LagLimit, s
 
 /** Returns whether the writes of later jobs can keep a renewal waiting until its token has expired. */
 const mayRenewTooLate = (scenario: Scenario, client: ClientLoad): boolean =>
-  sharesIndex(client) && (findRenewedTtl(scenario, client) ?? Infinity) < findJobTime(scenario) + WAIT_MAX
+  sharesIndex(client) &&
+  (findRenewedTtl(scenario, client) ?? Infinity) < findJobTime(scenario) + findRequestTimeMax(scenario)
 
 async function isServedByStandby(scenario: Scenario, client: ClientLoad, { run }: LimitSearch): Promise<boolean> {
   const plain = createPlainTest(scenario, client).schedule(micros(0))

@@ -64,6 +64,7 @@ export const KEYS: Readonly<Record<string, Readonly<Record<string, Treatment>>>>
   clients: {
     ...treat('kept', 'name', 'sessionName', 'cluster', 'program', 'mitigation', 'retry', 'observed'),
     ...treat('kept', 'sendsHigherIndex', 'retriesOnSameNode', 'hasShortestWaits', 'scheduled', 'isImported'),
+    isProgramGuessed: 'kept',
     ...treat('searched', 'routing', 'flowsMax'),
     ...treat('nested', 'arrival', 'flow'),
     sessions: SESSIONS,

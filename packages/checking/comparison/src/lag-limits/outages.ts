@@ -11,7 +11,7 @@ import type { ScheduleTest } from './limit-test.ts'
 import { listNamedStandbys, listStandbys, moveToStandby, ON_ACTIVE, restrictRoute } from './routes.ts'
 import { findOneWayTime, findTraced, findWriteBefore, routeFirstJob, traceSchedule } from './schedule.ts'
 import type { Job, Outage, Schedule, TracedRequest } from './schedule.ts'
-import { WAIT_MAX } from './short-tokens.ts'
+import { findRequestTimeMax } from './short-tokens.ts'
 
 /** Lets each outage begin where the test's lag starts, because a node that is cut off lacks all later writes. */
 export const listOutagesAtLagStart = (scenario: Scenario, test: ScheduleTest): readonly ScheduleTest[] =>
@@ -157,7 +157,7 @@ export function listOutages(scenario: Scenario): readonly Outage[] {
     if (step.kind === 'wait') waited += step.for
     if (step.kind === 'fault') timed.push({ ...step, kind: 'once', at: micros(waited) })
   }
-  const at = micros(2 * findJobTime(scenario) + WAIT_MAX)
+  const at = micros(2 * findJobTime(scenario) + findRequestTimeMax(scenario))
   const duration = scenario.duration ?? 0
   const repeated = scenario.faults.flatMap((row) =>
     row.kind === 'once'

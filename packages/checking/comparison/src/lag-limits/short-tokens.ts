@@ -1,12 +1,32 @@
 /** Finds the tokens, secret IDs and leases that can expire while their job waits for standbys. */
 
-import { seconds, sumBy, type Micros } from '@fourtwelve/protocol'
-import { listChain, namesUsedBy, valueAt, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
+import { CLIENT_PRESETS, listWaits, NO_TIMEOUT } from '@fourtwelve/client'
+import { dialectOf, micros, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
+import {
+  findSender,
+  listChain,
+  namesUsedBy,
+  resolvePolicy,
+  valueAt,
+  type ClientLoad,
+  type FlowRequest,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { listLinkedClients, listSteps } from './dependencies.ts'
 import { dryRun } from '../measuring/dry-run.ts'
 
-/** A request is assumed to take at most as long as the default timeout of Vault's Go client. */
-export const WAIT_MAX: Micros = seconds(60)
+const TIMEOUT: Micros = CLIENT_PRESETS.go.timeout
+
+/**
+ * Returns how long a request can take. That is the timeout of Vault's Go client, which most presets have. A client
+ * without a timeout is assumed to take that long in addition to the waits between its retries.
+ */
+export function findRequestTimeMax({ clients, server }: Scenario): Micros {
+  const waits = clients
+    .flatMap((client) => client.flow.map((request) => resolvePolicy(findSender(client, request), dialectOf(server))))
+    .map(({ timeout, retry }) => (timeout === NO_TIMEOUT ? sumBy(listWaits(retry), ({ max }) => max) : 0))
+  return micros(TIMEOUT + waits.reduce((a, b) => Math.max(a, b), 0))
+}
 
 /** A response states the seconds for which its result is valid in one of these fields. */
 const TTL_FIELDS = [['auth', 'lease_duration'], ['wrap_info', 'ttl'], ['data', 'secret_id_ttl'], ['lease_duration']]
@@ -34,7 +54,8 @@ export function findRenewedTtl(scenario: Scenario, client: ClientLoad): Micros |
 /** Returns whether pauses and waits for standbys can together outlast a value that the job creates or receives. */
 export function mayOutliveTtl(scenario: Scenario, client: ClientLoad): boolean {
   const requests = listLinkedClients(scenario, [client]).flatMap(({ flow }) => flow)
-  const time = sumBy(requests, ({ pause, longerPauses = [] }) => pause + Math.max(0, ...longerPauses) + WAIT_MAX)
+  const longest = findRequestTimeMax(scenario)
+  const time = sumBy(requests, ({ pause, longerPauses = [] }) => pause + Math.max(0, ...longerPauses) + longest)
   return (findShortestTtl(scenario, client, requests) ?? Infinity) < time + Math.max(0, ...listAheads(client))
 }
 

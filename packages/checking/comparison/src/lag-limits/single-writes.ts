@@ -1,7 +1,7 @@
 /** Describes the writes that happen only once, and finds out which requests of a job they can coincide with. */
 
 import { getOrCreate, isReadMethod, micros, sumBy, type ClusterName } from '@fourtwelve/protocol'
-import { listChain, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
+import { NO_RETRY_OVERRIDE, listChain, type ClientLoad, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
 import { listJobs } from './arrivals.ts'
 import { findTraced, traceSchedule, type TracedRequest } from './schedule.ts'
 import { SEARCHED_LAG_MAX } from './search-lags.ts'
@@ -28,7 +28,7 @@ export function turnStepsIntoClient(scenario: Scenario): Scenario {
     cluster: scenario.topology[0].name,
     routing: { kind: 'active-only' },
     mitigation: 'none',
-    retry: { max: null, min: null, maxWait: null },
+    retry: NO_RETRY_OVERRIDE,
     flow,
   }
   const changed = { ...scenario, steps: [], clients: [...scenario.clients, client] }

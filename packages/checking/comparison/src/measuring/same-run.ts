@@ -3,9 +3,9 @@
  * and clients needed no more retries than they had. So `go-retry-5` costs nothing where `go` is enough.
  */
 
-import { CLIENT_PRESETS, type ClientPreset, type RetryPolicy } from '@fourtwelve/client'
-import { isEqualJson } from '@fourtwelve/protocol'
-import type { Scenario } from '@fourtwelve/scenario'
+import type { ClientPolicy, RetryPolicy } from '@fourtwelve/client'
+import { dialectOf, isEqualJson } from '@fourtwelve/protocol'
+import { resolvePolicy, type Scenario } from '@fourtwelve/scenario'
 import type { JobTotals } from './results.ts'
 
 /** Returns a key that is equal for workloads that differ only in the mitigations of their clients. */
@@ -19,14 +19,14 @@ export function isSameRun(earlier: Scenario, { failed }: JobTotals, other: Scena
   // redirects, and presets differ in how many.
   if (failed > 0 || faults.length + steps.length > 0 || clients.some(({ flow }) => flow.some(({ expect }) => expect)))
     return false
+  const dialect = dialectOf(earlier.server)
   return clients.every((client, at) => {
-    const more = other.clients[at]?.mitigation
-    return more !== undefined && onlyAddsRetries(client.mitigation, more)
+    const more = other.clients[at]
+    return more !== undefined && onlyAddsRetries(resolvePolicy(client, dialect), resolvePolicy(more, dialect))
   })
 }
 
-function onlyAddsRetries(few: ClientPreset, more: ClientPreset): boolean {
-  const [a, b] = [CLIENT_PRESETS[few], CLIENT_PRESETS[more]]
+function onlyAddsRetries(a: ClientPolicy, b: ClientPolicy): boolean {
   const isEqual = (['index', 'forward', 'inconsistent', 'timeout', 'neverRetries'] as const).every((part) =>
     isEqualJson(a[part] ?? null, b[part] ?? null),
   )

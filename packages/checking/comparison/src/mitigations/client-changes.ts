@@ -9,7 +9,14 @@ import {
   type RetryPreset,
 } from '@fourtwelve/client'
 import { DIALECT_NAMES } from '@fourtwelve/protocol'
-import { dropOwnPolicies, findOwner, type ClientLoad, type Feature, type Scenario } from '@fourtwelve/scenario'
+import {
+  dropOwnPolicies,
+  findOwner,
+  NO_RETRY_OVERRIDE,
+  type ClientLoad,
+  type Feature,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { SNIPPETS, writeSidecarSnippet, type Snippet } from '../snippets/index.ts'
 import { EFFORT, type Change } from './mitigation.ts'
 import { listPrograms } from '../workloads/situation.ts'
@@ -20,7 +27,7 @@ export const setPreset = (client: ClientLoad, mitigation: ClientPreset): ClientL
   ...client,
   mitigation,
   flow: dropOwnPolicies(client.flow),
-  retry: { max: null, min: null, maxWait: null },
+  retry: NO_RETRY_OVERRIDE,
 })
 
 /** Adds `allow_forwarding_via_header` if the preset asks for forwarding, because servers otherwise return 400. */

@@ -32,6 +32,8 @@ function findUsedFeature(client: ClientLoad, steps: readonly JobStep[], workload
   const hasNewToken =
     steps.some((step) => step.kind === 'child' || (step.kind === 'login' && !step.isBatch)) ||
     client.flow.some(({ token, after }) => token.kind === 'saved' && after !== undefined && steps[0]?.kind !== 'login')
-  const handles412 = retry.kind !== 'none' || server.replication.allow_forwarding_via_token === 'new_token'
+  const handles412 =
+    (retry.kind !== 'none' && retry.statuses.includes(412)) ||
+    server.replication.allow_forwarding_via_token === 'new_token'
   return dialectOf(server).name === 'vault' && hasNewToken && handles412 ? 'token-index' : null
 }

@@ -5,6 +5,7 @@
 
 import { nameProgram, PROGRAM_NAMES, PROGRAMS, type ProgramName } from '@fourtwelve/client'
 import { dialectOf } from '@fourtwelve/protocol'
+import { countStatedRetries, hasOwnPolicy } from '@fourtwelve/scenario'
 import { judge, type ComparedMitigation } from './recommend.ts'
 import { NO_CHANGE } from '../mitigations/changes.ts'
 import { hasStep } from '../measuring/dry-run.ts'
@@ -31,7 +32,10 @@ export interface ClientResult {
 export function clientResults(results: readonly ComparedMitigation[], scenario: Workload): readonly ClientResult[] {
   const { clients, server } = scenario
   const hasRetries = clients.some(
-    ({ mitigation, retry }) => (mitigation !== 'none' && mitigation !== 'go-no-retry') || retry.max !== null,
+    ({ mitigation, retry, flow }) =>
+      (mitigation !== 'none' && mitigation !== 'go-no-retry') ||
+      countStatedRetries(retry) !== null ||
+      flow.some(hasOwnPolicy),
   )
   const findRow = (name: string | undefined): ComparedMitigation | undefined =>
     results.find(({ mitigation }) => mitigation.name === name)

@@ -4,7 +4,14 @@ import { CLIENT_PRESETS } from '@fourtwelve/client'
 import { constantLag } from '@fourtwelve/runtime-contract'
 import { micros, nodeId, seconds, sumBy, type Micros } from '@fourtwelve/protocol'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
-import { ROOT_WRITE, type ClientLoad, type FinishedJob, type FlowRequest, type Scenario } from '@fourtwelve/scenario'
+import {
+  NO_RETRY_OVERRIDE,
+  ROOT_WRITE,
+  type ClientLoad,
+  type FinishedJob,
+  type FlowRequest,
+  type Scenario,
+} from '@fourtwelve/scenario'
 import { NO_CHANGE } from '../mitigations/changes.ts'
 import { applyMitigation, type Mitigation } from '../mitigations/mitigation.ts'
 import type { ComparedMitigation, Recommendation } from '../recommending/recommend.ts'
@@ -97,7 +104,7 @@ function planCrash(scenario: Scenario, { routing, mitigation }: ClientLoad, nth:
     cluster: cluster.name,
     routing: routing.kind === 'active-only' ? routing : { kind: 'node', node: nodeId(1, cluster.name) },
     mitigation: 'none',
-    retry: { max: null, min: null, maxWait: null },
+    retry: NO_RETRY_OVERRIDE,
     flow: [{ ...LOOKUP, forward: forward === 'always', inconsistent: inconsistent === undefined ? '' : ['fail'] }],
   }
   return {

@@ -5,6 +5,7 @@
 import { CLIENT_PRESETS, type ClientPolicy, type ClientPreset } from '@fourtwelve/client'
 import { fitServerToVersion, isEqualJson } from '@fourtwelve/protocol'
 import type { RequestTemplate } from '../model/request-template.ts'
+import { countStatedRetries, NO_RETRY_OVERRIDE } from '../model/retry-override.ts'
 import type { RetryOverride, Scenario } from '../model/scenario.ts'
 import { isTooOld } from '../model/versions.ts'
 
@@ -60,9 +61,10 @@ function keepOnlyRetries<Sender extends { readonly mitigation: ClientPreset; rea
   // If no preset retries in the same way without headers, a sidecar gets the preset `go` with its own number of
   // retries. Other presets become `none`, because they retry only the 412s that these servers never send.
   if (equivalent !== undefined || retry.kind !== 'linear-jitter') return { ...sender, mitigation: equivalent ?? 'none' }
+  const { retry: stated = NO_RETRY_OVERRIDE } = sender
   return {
     ...sender,
     mitigation: 'go',
-    retry: { min: null, maxWait: null, ...sender.retry, max: sender.retry?.max ?? retry.max },
+    retry: { ...stated, max: countStatedRetries(stated) ?? retry.max },
   }
 }

@@ -18,6 +18,7 @@ import type { RetryOverride } from './scenario.ts'
 export interface Sender {
   readonly mitigation: ClientPreset
   readonly program?: ProgramName | undefined
+  readonly isProgramGuessed?: true | undefined
   readonly retry?: RetryOverride | undefined
 }
 
@@ -30,7 +31,7 @@ export const countStatedRetries = ({ max, waits }: RetryOverride): number | null
 
 /** Returns how a client or a step behaves. Without `max` or `waits`, a preset that never retries stays as it is. */
 export function resolvePolicy(
-  { mitigation, program = 'other', retry: stated = NO_RETRY_OVERRIDE }: Sender,
+  { mitigation, program = 'other', isProgramGuessed, retry: stated = NO_RETRY_OVERRIDE }: Sender,
   dialect: Dialect,
 ): ClientPolicy {
   const policy = findPolicy(mitigation, program)
@@ -45,7 +46,7 @@ export function resolvePolicy(
     ? preset
     : { statuses: stated.on ?? [dialect.behind.status], retryServerErrors: false, statusesIfAsked: [] }
   const retry: Retries = {
-    ...chooseBackoff(preset ?? PROGRAMS[program].backoff, stated),
+    ...chooseBackoff(preset ?? PROGRAMS[isProgramGuessed ? 'other' : program].backoff, stated),
     max,
     statuses,
     retryServerErrors,

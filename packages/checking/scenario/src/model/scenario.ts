@@ -233,6 +233,8 @@ export interface ClientLoad {
   readonly routing: Routing
   /** The program that runs the flow. Absent if it is not known. */
   readonly program?: ProgramName
+  /** Is set if the client has a `retry`, and its program is only a guess, which must not change its waits. */
+  readonly isProgramGuessed?: true
   readonly mitigation: ClientPreset
   /** Overrides the retry settings of the preset in `mitigation`. */
   readonly retry: RetryOverride

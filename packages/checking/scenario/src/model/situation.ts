@@ -1,6 +1,7 @@
 /** Makes the clients of a scenario behave as the user's programs do today, behind the user's load balancer. */
 
 import { PROGRAM_NAMES, PROGRAMS, selectPrograms, type ClientPreset, type ProgramName } from '@fourtwelve/client'
+import { listStatedRetries } from './request-policy.ts'
 import { USUAL_SITUATION, type ClientLoad, type Scenario, type Share, type Situation } from './scenario.ts'
 
 /** Applies a top-level `client` or `balancing`. In a file without these keys, no program is guessed. */
@@ -22,7 +23,9 @@ export function applySituation(scenario: Scenario): Scenario {
     const own = programs.includes(program) && client.program === undefined
     // A program that the user has named must be covered, even if each flow has one of its own.
     if (!named.includes(undefined) && unused.length > 0) return shareFlow(client, [program, ...unused], names)
-    return own ? shareFlow(client, [program], names) : [{ ...client, program }]
+    if (own) return shareFlow(client, [program], names)
+    const isProgramGuessed = client.program === undefined && listStatedRetries(client).length > 0
+    return [{ ...client, program, ...(isProgramGuessed && { isProgramGuessed }) }]
   })
   return { ...scenario, clients: clients.map((client) => balance(client, balancing)) }
 }

@@ -1,5 +1,5 @@
 /**
- * Lag and delays in scenario files: a duration, `raft`, a distribution, or lag by link.
+ * Lag and delays in scenario files: a duration, `raft`, a distribution, or lag by standby or link.
  * The distributions and their parameters come from DISTRIBUTIONS of @fourtwelve/runtime-contract.
  */
 
@@ -17,11 +17,12 @@ import {
   type Topology,
   type LagPlan,
 } from '@fourtwelve/runtime-contract'
-import { formatDuration, isMapping, micros, type LinkId, type Micros } from '@fourtwelve/protocol'
+import { formatDuration, isMapping, micros, type LinkId } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { duration, positiveDuration } from './durations.ts'
 import { explainRange, RANGE } from './lag-range.ts'
-import { clusterLinks, linkName } from './names.ts'
+import { looksLikePercentile, twoPercentiles, type ChangesEvery, type Sampled } from './lag-percentiles.ts'
+import { clusterLinks, linkName, linksAtStart, looksLikeNode, missingNode, NODE_PATTERN } from './names.ts'
 import type { SchemaContext, Trace } from './context.ts'
 
 import { parseWith, union, unionByTag } from './union.ts'
@@ -35,32 +36,61 @@ export function lagPlan(context: SchemaContext): z.ZodType<LagPlan> {
     links: unlistedClusterLinks(context.topology, {}),
   }))
   const links = z.record(linkName(context), one)
-  const byLink = strictObject({
+  const shape = {
     default: one.optional().describe('Lag of every link that is not listed. Default 0s.'),
-    links: links.optional().describe('Lag by link, for example n0->n2: 250ms.'),
+    links: links.optional().describe('Lag by link, for example east->west: 250ms.'),
     spikes: spikes.optional().describe('Regular stalls on top of every lag but raft.'),
-  }).transform((raw, zod): LagPlan => {
-    const stalls = raw.spikes ?? null
-    if (stalls !== null && raw.default?.kind === 'raft') {
-      return addIssue(zod, raw, '`spikes` cannot be added to `raft`: use a distribution as `default`')
-    }
-    const first = withSpikes(raw.default ?? constantLag(micros(0)), stalls)
-    const error = validateLag(first)
-    if (error !== null) return addIssue(zod, raw, `invalid: ${error}`)
-    return {
-      default: first,
-      links: [
-        ...linkRows(raw.links ?? {}).map((row) => ({ link: row.link, lag: withSpikes(row.lag, stalls) })),
-        ...unlistedClusterLinks(context.topology, raw.links ?? {}),
-      ],
-    }
+  }
+  const withStandbys = (names: readonly string[]): z.ZodType<LagPlan> =>
+    strictObject({ ...Object.fromEntries(names.map((name) => [name, standbyLag(name, one, context)])), ...shape })
+      .meta({ patternProperties: { [`^${NODE_PATTERN}$`]: { description: 'The lag of this standby.' } } })
+      .transform((raw, zod): LagPlan => {
+        const { default: usual, links: listed = {}, spikes: stalls = null, ...rest } = raw
+        const standbys: Readonly<Record<string, LagModel>> = rest
+        const twice = names.find((name) => Object.hasOwn(listed, linkToStandby(name)))
+        if (twice !== undefined)
+          return addIssue(zod, raw, `\`${twice}\` and the link ${linkToStandby(twice)} state the same lag: remove one`)
+        if (stalls !== null && usual?.kind === 'raft') {
+          return addIssue(zod, raw, '`spikes` cannot be added to `raft`: use a distribution as `default`')
+        }
+        const first = withSpikes(usual ?? constantLag(micros(0)), stalls)
+        const error = validateLag(first)
+        if (error !== null) return addIssue(zod, raw, `invalid: ${error}`)
+        const rows = [
+          ...Object.entries(standbys).map(([name, lag]) => ({ link: linkToStandby(name), lag })),
+          ...linkRows(listed),
+        ]
+        return {
+          default: first,
+          links: [
+            ...rows.map(({ link, lag }) => ({ link, lag: withSpikes(lag, stalls) })),
+            ...unlistedClusterLinks(context.topology, listed),
+          ],
+        }
+      })
+  const byLink = withStandbys([])
+  return union([same, byLink], (value) => {
+    if (isOneLag(value)) return same
+    const names = isMapping(value) ? Object.keys(value).filter(looksLikeNode) : []
+    return names.length === 0 ? byLink : withStandbys(names)
   })
-  return union([same, byLink], (value) => (isOneLag(value) ? same : byLink))
 }
 
-/** Returns whether a value of `lag` is a single lag, and not a mapping with `default`, `links` or `spikes`. */
+/** Returns the link on which a standby such as `n1` or `east/n1` gets the log at the start. */
+export const linkToStandby = (name: string): LinkId => `${name.replace(/\d+$/, '0')}->${name}` as LinkId
+
+/** Returns `lag` if `name` is a standby of the topology, and otherwise a schema that says why it is not. */
+function standbyLag(name: string, lag: z.ZodType<LagModel>, context: SchemaContext): z.ZodType<LagModel> {
+  if (linksAtStart(context.topology).includes(linkToStandby(name))) return lag
+  const error =
+    missingNode([name], context) ??
+    `${name} is the active node, which has no lag: remove it, or use \`default\` for its lag after a failover`
+  return z.unknown().transform((value, zod) => addIssue(zod, value, error))
+}
+
+/** Returns whether a value of `lag` is a single lag, and not a mapping with standbys, `default`, `links` or `spikes`. */
 export const isOneLag = (value: unknown): boolean =>
-  !isMapping(value) || DISTRIBUTION_KEYS.some((key) => Object.hasOwn(value, key))
+  !isMapping(value) || Object.keys(value).some((key) => DISTRIBUTION_KEYS.includes(key) || looksLikePercentile(key))
 
 /** The lag of one link: `2s`, `raft`, or a distribution. */
 export function lagModel(context: SchemaContext): z.ZodType<LagModel> {
@@ -92,7 +122,8 @@ export function lagModel(context: SchemaContext): z.ZodType<LagModel> {
     if (typeof value === 'string' && value.includes(RANGE)) return range
     if (typeof value === 'string' || typeof value === 'number') return constant
     return {
-      error: 'must be a duration such as 250ms, a range such as 300ms..3s, the word raft, or a mapping with `dist`',
+      error:
+        'must be a duration such as 250ms, a range such as 300ms..3s, the word raft, or percentiles such as { p50: 15ms, p99: 400ms }',
     }
   })
 }
@@ -113,8 +144,6 @@ const constantDelay: z.ZodType<Distribution> = duration.transform((value, zod): 
   return 'error' in created ? addIssue(zod, value, `invalid: ${created.error}`) : created
 })
 
-type ChangesEvery = z.ZodType<Micros | undefined>
-
 const ONLY_FOR_LAG: ChangesEvery = z.never({ error: 'only valid for a lag that changes: remove it' }).optional()
 
 /**
@@ -125,11 +154,6 @@ function changesEvery(dist: DistributionName): ChangesEvery {
   if (dist === 'trace') return positiveDuration.describe('How long each value lasts.')
   const help = `How long a standby keeps a lag. Default ${formatDuration(DEFAULT_CHANGES_EVERY)}.`
   return positiveDuration.optional().describe(help)
-}
-
-interface Sampled {
-  readonly distribution: Distribution
-  readonly changesEvery: Micros | undefined
 }
 
 function distribution(context: SchemaContext, changes: (dist: DistributionName) => ChangesEvery): z.ZodType<Sampled> {
@@ -145,7 +169,11 @@ function distribution(context: SchemaContext, changes: (dist: DistributionName) 
       if ('error' in created) return addIssue(zod, raw, `invalid: ${created.error}`)
       return { distribution: created, changesEvery: raw.changes_every }
     })
-  return unionByTag('dist', Object.fromEntries(DISTRIBUTION_NAMES.map((dist) => [dist, one(dist)])))
+  const named = unionByTag('dist', Object.fromEntries(DISTRIBUTION_NAMES.map((dist) => [dist, one(dist)])))
+  return union([named, twoPercentiles([], changes('lognormal'))], (value) => {
+    const keys = isMapping(value) ? Object.keys(value) : []
+    return keys.some(looksLikePercentile) && !keys.includes('dist') ? twoPercentiles(keys, changes('lognormal')) : named
+  })
 }
 
 /** Reads the values of a trace from its `file` and `column`. Returns an empty object for other distributions. */

@@ -48,9 +48,11 @@ export function clusterNamed({ topology }: SchemaContext): z.ZodType<ClusterName
     })
 }
 
+export const looksLikeNode = (word: string): boolean => /^([^>]+\/)?n\d+$/.test(word)
+
 /** Returns an error for the first word that looks like a node's name but is not in the topology, or else null. */
 export function missingNode(words: readonly string[], context: SchemaContext): string | null {
-  const missing = words.find((word) => /^(.+\/)?n\d+$/.test(word) && !context.nodes.some((node) => node === word))
+  const missing = words.find((word) => looksLikeNode(word) && !context.nodes.some((node) => node === word))
   return missing === undefined ? null : unknownNode(missing, context)
 }
 

@@ -1,9 +1,9 @@
 /** Runs one row of a file on a live cluster, and turns the run into figures. */
 
 import { formatDuration, micros, MICROS_PER_MS, MICROS_PER_SECOND, parseDuration, sumBy } from '@fourtwelve/protocol'
-import { describeLagPlan, explainVerdict } from '@fourtwelve/report'
+import { describeLagPlan, describeLags, explainVerdict } from '@fourtwelve/report'
 import { describeOverload, simulateForSample, takeSamples, type LiveReport, type Side } from '@fourtwelve/verdict'
-import { describeLag, quantileOf, type LagPlan } from '@fourtwelve/runtime-contract'
+import { describeLag, quantileOf } from '@fourtwelve/runtime-contract'
 import { getWrittenName, type Scenario, type Warn } from '@fourtwelve/scenario'
 import { listCopies, summarizeJobs } from '../../runners/job-figures.ts'
 import { runLive, type LiveRun } from '../../runners/live-run.ts'
@@ -15,7 +15,7 @@ import type { MeasuredRow } from './summarize-rows.ts'
 
 /** Returns one row for all clients, or with `--by-client` a row for each. */
 export async function measureRow(
-  { name, over, scenario, source, flags: ofRow }: PlannedRow,
+  { name, title, over, scenario, source, flags: ofRow }: PlannedRow,
   flags: BenchFlags,
   warn: Warn,
   signal?: AbortSignal,
@@ -35,6 +35,7 @@ export async function measureRow(
     simulated,
     rows: clients.map((client) => ({
       name,
+      title,
       over,
       whyInvalid,
       check,
@@ -46,13 +47,13 @@ export async function measureRow(
   }
 }
 
-/** Describes a lag like `describeLagPlan`, but gives the range of a trace instead of its length. */
-export const labelLag = (plan: LagPlan): string =>
-  listLagModels(plan).reduce((label, model) => {
+/** Describes a lag like `describeLags`, but gives the range of a trace instead of its length. */
+export const labelLag = (scenario: Pick<Scenario, 'topology' | 'lag'>): string =>
+  listLagModels(scenario.lag).reduce((label, model) => {
     if (model.kind !== 'sampled' || model.distribution.dist !== 'trace') return label
     const ends = [0, 1].map(quantileOf(model.distribution)).map((time) => formatDuration(micros(time)))
     return label.replace(describeLag({ ...model, spikes: null }), `${ends.join(' to ')} from a trace`)
-  }, describeLagPlan(plan))
+  }, describeLags(scenario))
 
 export type ClusterFacts = Pick<MeasuredRow, 'standbys' | 'lag' | 'lagLabel' | 'lagMs'>
 
@@ -62,7 +63,7 @@ export function describeCluster({ topology, lag: plan }: Pick<Scenario, 'topolog
   return {
     standbys: sumBy(topology, ({ standbys }) => standbys),
     lag,
-    lagLabel: labelLag(plan),
+    lagLabel: labelLag({ topology, lag: plan }),
     lagMs: constant === null ? null : constant / MICROS_PER_MS,
   }
 }

@@ -87,7 +87,7 @@ export async function benchOwnJobs(
   for (const one of warmed) await warmUp(one, WARM_UP_TIME / warmed.length, signal)
 
   for (const [at, row] of plan.rows.entries()) {
-    const stage = `${at + 2} of ${plan.rows.length + 1}, ${row.name} at a lag of ${labelLag(row.scenario.lag)}${describeOver(row)}`
+    const stage = `${at + 2} of ${plan.rows.length + 1}, ${row.title ?? row.name} at a lag of ${labelLag(row.scenario)}${describeOver(row)}`
     const baseline = baselines[at]
     const earlier = baseline?.toMeasure ?? null
     if (earlier !== null) onStage(`${stage}, the baseline`)

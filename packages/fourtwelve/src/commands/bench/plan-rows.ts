@@ -3,7 +3,15 @@
 import { describeOver } from '@fourtwelve/benchmark'
 import { isBaseline, tryMitigation } from '@fourtwelve/comparison'
 import type { LagPlan } from '@fourtwelve/runtime-contract'
-import { convertFlag, type ReadText, type Scenario, type Setting, type Warn } from '@fourtwelve/scenario'
+import {
+  AS_WRITTEN,
+  hasOwnRetries,
+  convertFlag,
+  type ReadText,
+  type Scenario,
+  type Setting,
+  type Warn,
+} from '@fourtwelve/scenario'
 import { shellQuote, UserError } from '@fourtwelve/text'
 import { isDeepStrictEqual } from 'node:util'
 import { listFindings, type Finding } from '@fourtwelve/checker'
@@ -21,6 +29,8 @@ export const DEFAULT_ROWS: readonly string[] = ['none', 'go', 'fast-retry', 'new
 
 export interface PlannedRow extends Pick<Point, 'over'> {
   readonly name: string
+  /** The name to show to people, if it differs from `name`. */
+  readonly title?: string
   readonly scenario: Scenario
   /** The source loads the row's scenario again, for the simulations that `--check` needs. */
   readonly source: RunSource
@@ -75,11 +85,11 @@ function loadJobs(file: string, flags: Parameters<typeof loadRun>[1], readText: 
 
 /** Warns of each row that repeats an earlier one, because a mitigation or a flag replaces the value of `--over`. */
 const listIdleValues = (rows: readonly PlannedRow[]): readonly string[] =>
-  rows.flatMap(({ name, scenario, over }) => {
+  rows.flatMap(({ name, title = name, scenario, over }) => {
     const same = over && rows.find((row) => row.name === name && isDeepStrictEqual(row.scenario, scenario))
     return same === undefined || isDeepStrictEqual(same.over, over)
       ? []
-      : `${name} runs the same jobs${describeOver(same)} as${describeOver({ over })}.`
+      : `${title} runs the same jobs${describeOver(same)} as${describeOver({ over })}.`
   })
 
 export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
@@ -104,6 +114,7 @@ export function planRows(file: string, flags: BenchFlags, io: Io): Plan {
       const options = { set, ...(!isBaseline(one) && { mitigation: one.name }) }
       rows.push({
         name: one.name,
+        ...(isBaseline(one) && changed.clients.some(hasOwnRetries) && { title: AS_WRITTEN }),
         over,
         scenario: changed,
         flags: pickFlags({ ...options, seed: flags.seed }),

@@ -6,8 +6,8 @@ import { count } from '@fourtwelve/text'
 import type { Compared } from '@fourtwelve/verdict'
 
 /** Returns a name such as `go at 100ms` for the run that produced a row. No other run in `rows` has that name. */
-export const labelRun = ({ name, lagLabel, standbys, over }: FileRow, rows: readonly FileRow[]): string =>
-  `${name} at ${lagLabel}${rows.some((row) => row.standbys !== standbys) ? ` with ${count(standbys, 'standby')}` : ''}${describeOver({ over })}`
+export const labelRun = ({ name, title = name, lagLabel, standbys, over }: FileRow, rows: readonly FileRow[]): string =>
+  `${title} at ${lagLabel}${rows.some((row) => row.standbys !== standbys) ? ` with ${count(standbys, 'standby')}` : ''}${describeOver({ over })}`
 
 /** Lists the findings of all checked rows. Each begins with the name of its row, unless it is only a note. */
 export const listRowFindings = (rows: readonly FileRow[]): readonly Finding[] =>

@@ -136,12 +136,12 @@ export async function benchProgram(
         now: io.now,
         onStage(at, detail) {
           const [first = reference] = groups[at] ?? []
-          announce(at + 2, `${detail} at a lag of ${labelLag(first.served.lag)}`)
+          announce(at + 2, `${detail} at a lag of ${labelLag(first.served)}`)
         },
         onJob(row, job, calibrationMs) {
           const { output: _, ...counted } = job
           getOrCreate(runs, row, () => []).push({ ...counted, calibrationMs })
-          if (job.code !== 0) failure ??= { where: `A run of ${row.name} at ${labelLag(row.served.lag)}`, job }
+          if (job.code !== 0) failure ??= { where: `A run of ${row.name} at ${labelLag(row.served)}`, job }
           onRows(summarize)
         },
         listUndecided: (rows) => listUndecided(rows, (row) => measure(row, createMask()).compared),

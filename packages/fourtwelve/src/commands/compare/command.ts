@@ -11,6 +11,7 @@ import {
   thinSample,
   type Comparison,
   type Mitigation,
+  isBaseline,
 } from '@fourtwelve/comparison'
 import {
   comparisonCsv,
@@ -151,7 +152,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       checkInRun:
         check &&
         (async (mitigation) => {
-          checking = `running the file with ${mitigation.name}`
+          checking = `running the file${isBaseline(mitigation) ? '' : ` with ${mitigation.name}`}`
           line.show(checking)
           // A pending Ctrl-C is handled first, because the check can block this thread for seconds.
           await deliverSignals()

@@ -57,7 +57,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
       'Runs scenarios on a simulated cluster and checks the results. With several files, it prints what was checked in each, and the details of those that did not pass.',
     )
     .argument('<file...>', 'scenario files, or patterns such as *.yaml')
-    .option('--lag <lag>', 'lag of every link: 1.5s, or a range such as 300ms..3s')
+    .option('--lag <lag>', "lag of every link: 1.5s, 300ms..3s, '{p50: 15ms, p99: 400ms}', or '{n1: 2s, n2: 50ms}'")
     .option(
       '--mitigation <name>',
       'apply a mitigation of compare, or its setting: batch+go, allow_forwarding_via_token',

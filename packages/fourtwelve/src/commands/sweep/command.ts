@@ -11,7 +11,7 @@ import {
   type Coordinates,
 } from '@fourtwelve/comparison'
 import { listAssumptions, sweepJson, type Shard, type SweepHead, type SweepPoint } from '@fourtwelve/report'
-import { listStorageWarnings } from '@fourtwelve/scenario'
+import { hasOwnRetries, listStorageWarnings } from '@fourtwelve/scenario'
 import { count, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
@@ -125,7 +125,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const { identity, work, replacesLinks } = identifyWorkload(loaded, optionsAt(origin), readText)
   const fresh: SweepHead = {
     kind: 'sweep',
-    version: 14,
+    version: 15,
     command: workloadWords('sweep', file, options, [
       ...over.flatMap((one) => ['--over', formatAxis(one)]),
       ...(over.some(({ name }) => name === 'seed') ? [] : ['--seed', String(scenario.seed)]),
@@ -142,6 +142,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     // A sweep over a path of `--set` lists no assumptions, because it judges each point as `run` does, which guesses
     // nothing about the user's programs.
     ...(judged === null && { assumptions: listAssumptions(scenario) }),
+    ...(scenario.clients.some(hasOwnRetries) && { own_retries: true }),
     axis: axis.name,
     ...(judged !== null && { axes: over.map(({ values, ...scale }) => ({ ...scale, is_range: !isList(values) })) }),
   }

@@ -295,7 +295,7 @@ describe('--mitigation', () => {
 
   it.each(['active-only', 'new-token-forwarding'])('passes with %s, which cures the jobs', async (mitigation) => {
     const result = await fuzzJson(text, '--seeds', '1..3', '--mitigation', mitigation)
-    expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 11, mitigation })
+    expect(result).toMatchObject({ code: 0, verdict: 'pass', version: 12, mitigation })
   })
 
   it('refutes child-batch without lag, because the second request of its login can overtake the first', async () => {
@@ -349,7 +349,7 @@ describe('--mitigation', () => {
     const merge = (other: string) => command(['merge', 'one', other], { files })
     expect((await merge('two')).out).toContain('npx fourtwelve run failures/a-1.yaml --mitigation go\n')
     expect((await merge('plain')).err).toContain('different commands')
-    expect(JSON.parse(files.plain).version).toBe(11)
+    expect(JSON.parse(files.plain).version).toBe(12)
     expect((await fuzz(text, ...first, '--mitigation', 'go')).out).toBe(files.one)
     expect((await fuzz(text, ...first)).err).toContain('has another result')
   })

@@ -60,7 +60,7 @@ test('a part of format 8 continues, but a part with other spikes does not', asyn
   writeFileSync(part, JSON.stringify({ ...saved, version: 8, finished: false }))
   expect(await fuzz(text, '--save', part)).toMatchObject({
     code: 1,
-    version: 11,
+    version: 12,
     err: expect.stringContaining('run again'),
   })
   expect((await runOn(text.replace('20s', '21s'), 'fuzz', ...SEEDS, '--save', part)).code).toBe(4)

@@ -41,7 +41,7 @@ test.each([
 
 test('a run with a mitigation does not say that it has none', async () => {
   const { out } = await start([FREE], 'run', '--mitigation', 'active-only')
-  expect(out).toMatch(/with active-only,[^]*free \(preset: none\)/)
+  expect(out).toMatch(/with active-only,[^]*free \(no retries\)/)
   const table = await start([FREE, writeClient('other', 'random')], 'run', '--mitigation', 'active-only')
   expect(table.out).toMatch(/client +preset +jobs/)
 })

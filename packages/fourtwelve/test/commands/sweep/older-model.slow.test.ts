@@ -12,7 +12,7 @@ const SWEEP =
 /** Release 1.4.0 printed this part for SWEEP with `--shard 1/2 --json`. */
 const OLDER = readFileSync(new URL('format-5.part', import.meta.url), 'utf8')
 
-it('a continued part gets format 14, and only its saved point is marked', async () => {
+it('a continued part gets format 15, and only its saved point is marked', async () => {
   const folder = createFolder('fourtwelve-older-')
   const file = join(folder, 'part.json')
   const older = JSON.parse(OLDER)
@@ -21,7 +21,7 @@ it('a continued part gets format 14, and only its saved point is marked', async 
   const { out } = await command(words)
   expect(out).toMatch(/^active-only +\?+!+$[^]*above 143 jobs[^]*The load of 1 point comes from an older model/m)
   const { version, points } = JSON.parse(readFileSync(file, 'utf8'))
-  expect([version, points[0], points[1].rows[0].model]).toEqual([14, older.points[0], 11])
+  expect([version, points[0], points[1].rows[0].model]).toEqual([15, older.points[0], 12])
   expect((await command(words)).out).toBe(out)
 })
 
@@ -29,5 +29,5 @@ it('merge marks only the older part, whose full node stays full', async () => {
   const files = { older: OLDER, fresh: (await command(`${SWEEP} --shard 2/2 --json`.split(' '))).out }
   const { out } = await command(['merge', 'older', 'fresh'], { files })
   expect(out).toMatch(/^active-only +\?+!+\n\S+ +·+!+$[^]*The load of 2 points comes from an older model/m)
-  expect(JSON.parse((await command(['merge', 'older', 'fresh', '--json'], { files })).out).version).toBe(14)
+  expect(JSON.parse((await command(['merge', 'older', 'fresh', '--json'], { files })).out).version).toBe(15)
 })

@@ -100,6 +100,8 @@ export interface RowFigures extends WrongJobs {
 
 export interface ComparedRow extends RowFigures {
   readonly mitigation: string
+  /** The name to show, if it differs from `mitigation`. */
+  readonly title?: string
   /** A description of the mitigation. In a sweep, it says where jobs begin to fail. */
   readonly phrase: string
   /** The change of configuration or code, in short. */

@@ -2,6 +2,7 @@
 
 import type { Result } from '@fourtwelve/checker'
 import { getStatedLag } from '@fourtwelve/comparison'
+import { AS_WRITTEN } from '@fourtwelve/scenario'
 import type { ComponentChildren, JSX } from 'preact'
 import { AdviceBody, Doubt } from '../playground/advice.tsx'
 import { Bar } from '../frame/bar.tsx'
@@ -174,7 +175,7 @@ interface WordsProps {
 /** Says under how many mitigations every job worked. The row `none` is not counted. */
 function Words({ state, children }: WordsProps): JSX.Element {
   const { range } = state.data
-  const mitigations = state.shown.value.filter(({ mitigation }) => mitigation !== 'none')
+  const mitigations = state.shown.value.filter(({ mitigation }) => mitigation !== 'none' && mitigation !== AS_WRITTEN)
   const groups = mitigations.map(state.figuresOf).map(groupOf)
   const right = groups.filter((group) => group === 'right').length
   const problems = new Set(

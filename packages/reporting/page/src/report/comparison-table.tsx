@@ -124,7 +124,7 @@ function Row({ row, state, width }: RowProps): JSX.Element {
     <>
       <tr class={isRecommended ? 'chosen' : ''}>
         <th scope="row">
-          <span class="title">{mitigation}</span>
+          <span class="title">{row.title ?? mitigation}</span>
           {isRecommended ? <Badge advice={advice} /> : null}
           {mitigation === 'none' ? <span class="badge zero">today</span> : null}
           {row.missesThreshold === true && state.isAsCompared.value ? (

@@ -27,7 +27,7 @@ export function OpenedRunView({ state, choice: { row, at }, run, problem }: Open
           Back to all mitigations
         </button>
         <span>
-          Opened from <b>{row.mitigation}</b>
+          Opened from <b>{row.title ?? row.mitigation}</b>
           {point === undefined ? '' : `, ${state.data.range?.name} ${point.text}`}. This is one run; the table can add
           up several.
         </span>

@@ -15,8 +15,8 @@ import {
   type Recommendation,
 } from '@fourtwelve/comparison'
 import { MICROS_PER_SECOND } from '@fourtwelve/protocol'
-import { hasHandOver, listChain } from '@fourtwelve/scenario'
-import { countOutOf, joinWords } from '@fourtwelve/text'
+import { listStatedRetries, hasHandOver, listChain } from '@fourtwelve/scenario'
+import { count, countOutOf, joinWords } from '@fourtwelve/text'
 import { listGapLimits, reliesOnIndex } from './advice-gaps.ts'
 import type { ComparisonReport } from './comparison-report.ts'
 import { describeUntestedPreflight } from './preflight-scope.ts'
@@ -62,6 +62,10 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
     ({ arrival }, at) => arrival.kind === 'per-hand-over' && needsHanded[at] === false,
   )
   const { staleReads, operations } = best.totals
+  // A client that retries a status such as 404 can get several stale responses to one request.
+  const retriesStaleReads = scenario.clients
+    .flatMap(listStatedRetries)
+    .some(({ on }) => on?.some((status) => status !== 'lost' && status < 412))
   const covered = list(true).length === 0 ? 'only jobs that depend on no recent write' : joinWords(list(true))
   return [
     isBrief ? '' : `This result covers ${covered}.`,
@@ -76,7 +80,9 @@ export function describeScope(report: ComparisonReport, { best }: Recommendation
       : `The jobs of ${joinWords(idle.map(({ name }) => name))} read nothing that another job has just written.`,
     staleReads === 0
       ? ''
-      : `Standbys still answer ${countOutOf(staleReads, operations, 'request')} with stale data that no job depends on.`,
+      : retriesStaleReads
+        ? `Standbys still give ${count(staleReads, 'stale response')} to ${count(operations, 'request')} and their retries.`
+        : `Standbys still answer ${countOutOf(staleReads, operations, 'request')} with stale data that no job depends on.`,
     !isBrief && leavesReadsToStandbys(best.mitigation, scenario)
       ? 'A lagging standby also accepts revoked tokens and uses old policies.'
       : '',

@@ -28,6 +28,8 @@ import {
   type LinkId,
 } from '@fourtwelve/protocol'
 import {
+  hasOwnPolicy,
+  countStatedRetries,
   findScaledLogin,
   findVersion,
   getCores,
@@ -123,8 +125,10 @@ export function workloadText({ workload, scenario, runtime }: ComparisonReport):
 }
 
 /** Describes a client's retries. The text is empty for a known program with its default settings. */
-function describeBehavior({ program, mitigation, retry }: ClientLoad): string {
-  if (retry.max !== null) return ` with ${retry.max} retries`
+function describeBehavior({ program, mitigation, retry, flow }: ClientLoad): string {
+  if (flow.some(hasOwnPolicy)) return ' with retries by request'
+  const retries = countStatedRetries(retry)
+  if (retries !== null) return ` with ${retries} ${retries === 1 ? 'retry' : 'retries'}`
   if (program !== undefined && PROGRAMS[program].preset === mitigation) return ''
   return mitigation === 'none' ? ' without retries' : ` with the preset ${mitigation}`
 }

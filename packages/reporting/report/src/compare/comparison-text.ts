@@ -3,6 +3,7 @@
  */
 
 import { findObstacle, isBaseline, type ComparedMitigation, type Snippet } from '@fourtwelve/comparison'
+import { AS_WRITTEN, hasOwnRetries } from '@fourtwelve/scenario'
 import { JOB_TERMS } from '@fourtwelve/text'
 import { showsMiss } from './advice-thresholds.ts'
 import { CLIENT_COLUMNS, clientCells } from './client-lines.ts'
@@ -79,7 +80,9 @@ export function listExclusions(report: ComparisonReport, shown: readonly Compare
 
 export function nameRow(report: ComparisonReport, { mitigation }: ComparedMitigation): string {
   if (!isBaseline(mitigation)) return mitigation.name
-  return isRefutedByLog(report) ? 'none (simulated)' : 'none (today)'
+  const hasRetries = report.scenario.clients.some(hasOwnRetries)
+  if (isRefutedByLog(report)) return `${hasRetries ? AS_WRITTEN : 'none'} (simulated)`
+  return hasRetries ? AS_WRITTEN : 'none (today)'
 }
 
 export function formatCells(

@@ -5,6 +5,7 @@ import { isCountName, type Aggregate, type MetricName } from '@fourtwelve/scenar
 import type { TextStyle } from '@fourtwelve/text'
 import { fits, textTable, type Column, type Row } from '@fourtwelve/text/table'
 import type { RunReport } from '@fourtwelve/verdict'
+import { namePreset } from './client-waits.ts'
 
 interface Figure {
   readonly title: string
@@ -71,12 +72,12 @@ export function clientsTable({ scenario, run }: RunReport, style: TextStyle, add
     { title: 'mitigation', align: 'left' },
     ...figures.map(({ title }): Column => ({ title, align: 'right' })),
   ]
-  const rows = scenario.clients.map(({ name, mitigation }) => ({
+  const rows = scenario.clients.map((client) => ({
     cells: [
-      { text: name },
-      { text: joinMitigations(mitigation, added) },
+      { text: client.name },
+      { text: joinMitigations(namePreset(client), added) },
       ...figures.map((figure) => {
-        const value = valueOf(name, figure)
+        const value = valueOf(client.name, figure)
         return { text: isCountName(figure.metric) ? String(value) : formatLatency(value) }
       }),
     ],

@@ -1,7 +1,7 @@
 /** Suggests the sweep that finds how many retries a client needs. */
 
 import { parseMitigation } from '@fourtwelve/comparison'
-import { getWrittenName, RETRIES_MAX } from '@fourtwelve/scenario'
+import { hasOwnPolicy, getWrittenName, RETRIES_MAX } from '@fourtwelve/scenario'
 import { findDecisiveCause, type RunReport } from '@fourtwelve/verdict'
 import { sweepCommand, type ReproOptions } from '../repro-command.ts'
 
@@ -13,6 +13,8 @@ export function suggestRetries(report: RunReport, flags: Omit<ReproOptions, 'see
   const cause = findDecisiveCause(report)
   const client = report.scenario.clients.find(({ name }) => name === cause?.client)
   if (cause?.kind !== 'retries-ended' || client === undefined || replacesRetries(flags.mitigation)) return []
+  // A request with its own `retry` or `mitigation` ignores its client's `retry`.
+  if (client.flow.some(hasOwnPolicy)) return []
   const path = `clients.${getWrittenName(client)}.retry.max`
   return [`find enough retries: ${sweepCommand({ ...flags, seed: report.seed }, path, `0..${RETRIES_MAX}`)}`]
 }

@@ -6,18 +6,20 @@ import { findRepeatCommand, formatCondition, type Origin, type RunReport } from 
 import { tabulateChanges } from '../baseline-table.ts'
 import { escapeMarkdown } from '../escape.ts'
 import { createSheet, sheetMarkdown, type FigureTable } from '../sheet.ts'
+import { namePreset } from './client-waits.ts'
 import { formatLatency } from './clients-table.ts'
 import { describePass } from './pass-text.ts'
 import { describeRun } from './run-summary.ts'
 
 function tabulateClients({ scenario, run: { measurements } }: RunReport): FigureTable {
-  const rows = scenario.clients.map(({ name: client, mitigation }) => {
+  const rows = scenario.clients.map((load) => {
+    const { name: client } = load
     const read = (name: CountName): number => measurements.value({ name, client }, { kind: 'count' })
     const counts = [read('jobs'), read('failed_jobs'), read('old_value_jobs') + read('missed_hand_over_jobs')]
     const times = [50, 95, 99].map((percent) =>
       formatLatency(measurements.value({ name: 'job_time', client }, { kind: 'percentile', percent })),
     )
-    return [client, mitigation, ...counts.map((one) => formatNumber(one)), ...times]
+    return [client, namePreset(load), ...counts.map((one) => formatNumber(one)), ...times]
   })
   const titles = ['client', 'preset', 'jobs', 'failed', 'stale', 'p50', 'p95', 'p99']
   return { heading: 'The jobs and their times', titles, rows, names: 2, notes: [] }

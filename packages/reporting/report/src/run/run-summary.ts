@@ -3,18 +3,21 @@
  * full tables instead.
  */
 
-import { dialectOf, formatDuration, HARM_WORDS, sumBy } from '@fourtwelve/protocol'
+import { dialectOf, formatDuration, groupBy, HARM_WORDS, linkEnds, sumBy } from '@fourtwelve/protocol'
 import { describeLag, type LagPlan } from '@fourtwelve/runtime-contract'
 import {
   countByOutcome,
   findVersion,
   listWrongJobs,
   nameServers,
+  type ClientLoad,
   type CountName,
   type MetricName,
+  type Scenario,
 } from '@fourtwelve/scenario'
 import { count, formatLabeled, type Section, type TextStyle, formatNumber } from '@fourtwelve/text'
 import { textTable, type Column } from '@fourtwelve/text/table'
+import { namePreset, summarizeRetries } from './client-waits.ts'
 import { formatLatency } from './clients-table.ts'
 import { describeFaultEffects } from './fault-summary.ts'
 import { fitItems } from './fit-screen.ts'
@@ -34,14 +37,24 @@ export function describeLagPlan(lag: LagPlan): string {
   return `${describeLag(lag.default)}${others}`
 }
 
+const NAMED_STANDBYS_MAX = 3
+
+/** Returns a text such as `2s on n1, 50ms on n2` if each of a few standbys has its own lag, or else that of the plan. */
+export function describeLags({ lag, topology }: Pick<Scenario, 'lag' | 'topology'>): string {
+  const { length } = lag.links
+  const isByStandby = topology.length === 1 && length === topology[0].standbys && length > 1
+  if (!isByStandby || length > NAMED_STANDBYS_MAX) return describeLagPlan(lag)
+  return lag.links.map((row) => `${describeLag(row.lag)} on ${linkEnds(row.link)[1]}`).join(', ')
+}
+
 /** Returns a text such as `lag 5s, 2 standbys, 10s simulated, seed 1`. */
 export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: string | undefined): string {
-  const { lag, topology, server, duration, clients } = scenario
+  const { topology, server, duration, clients } = scenario
   const standbys = sumBy(topology, (cluster) => cluster.standbys)
   return [
     ...(mitigation === undefined ? [] : [`with ${mitigation}`]),
     ...(dialectOf(server).name === 'vault' && findVersion(scenario) === null ? [] : [nameServers(scenario)]),
-    `lag ${describeLagPlan(lag)}`,
+    `lag ${describeLags(scenario)}`,
     `${count(standbys, 'standby')}${topology.length > 1 ? ` in ${topology.length} clusters` : ''}`,
     `${duration === null || clients.length === 0 ? '' : `${formatDuration(duration)} `}${runtime === 'live' ? 'live' : 'simulated'}`,
     `seed ${seed}`,
@@ -56,17 +69,23 @@ export function summarizeClients(report: RunReport, room: number, style: TextSty
   const [only] = clients
   if (only === undefined) return []
   if (clients.length === 1)
-    return formatLabeled([...describeClient(report, only.name, only.mitigation, style), ...faultRows], style).slice(
-      0,
-      room,
-    )
+    return formatLabeled([...describeClient(report, only, style), ...faultRows], style).slice(0, room)
   const read = createCountReader(report)
   const focus = clients.findIndex(({ name }) => read('wrong_jobs', name) > 0)
   const format = (shown: typeof clients): Section => [
     ...formatClients(report, shown, style),
-    ...formatLabeled(faultRows, style),
+    ...formatLabeled([...listRetryRows(shown, report.scenario), ...faultRows], style),
   ]
   return fitItems(clients, { focus, room, noun: 'client' }, format, style)
+}
+
+/** Returns a row for each way to retry, with the names of the clients that share it. */
+function listRetryRows(clients: readonly ClientLoad[], scenario: Scenario): readonly (readonly [string, string])[] {
+  const groups = groupBy(clients, (client) => summarizeRetries(client, scenario) ?? 'nothing')
+  return Array.from(groups, ([text, group], at) => [
+    at === 0 ? 'retries' : '',
+    `${groups.size === 1 ? 'each client' : group.map(({ name }) => name).join(', ')}: ${text}`,
+  ])
 }
 
 const formatPercentile = ({ run }: RunReport, client: string, percent: number, name: MetricName = 'latency'): string =>
@@ -74,10 +93,15 @@ const formatPercentile = ({ run }: RunReport, client: string, percent: number, n
 
 function describeClient(
   report: RunReport,
-  client: string,
-  preset: string,
+  load: ClientLoad,
   { columns }: TextStyle,
 ): readonly (readonly [string, string])[] {
+  const { name: client, mitigation } = load
+  const retries = summarizeRetries(load, report.scenario)
+  const traits = [
+    ...(mitigation === 'none' ? [] : [`preset: ${mitigation}`]),
+    ...(retries === null ? ['no retries'] : []),
+  ]
   const read = (name: CountName): number => createCountReader(report)(name, client)
   const { status } = dialectOf(report.scenario.server).behind
   const groups = listWrongJobs(report.scenario, report.run.measurements)
@@ -89,7 +113,8 @@ function describeClient(
   const times = `p50 ${formatPercentile(report, client, 50, 'job_time')}, p95 ${formatPercentile(report, client, 95, 'job_time')}`
   const isOneLine = `  requests  ${counts} ${times}`.length <= columns
   return [
-    ['client', `${client} (preset: ${preset})`],
+    ['client', traits.length === 0 ? client : `${client} (${traits.join(', ')})`],
+    ...(retries === null ? [] : [['retries', retries] as const]),
     ['jobs', isOneLine ? `${counts} ${times}` : counts],
     ...(isOneLine ? [] : [['', times] as const]),
     [
@@ -112,18 +137,20 @@ function formatClients(report: RunReport, clients: RunReport['scenario']['client
     { title: 'job p50', align: 'right', importance: 2 },
     { title: 'job p95', align: 'right', importance: 3 },
   ]
-  const rows = clients.map(({ name, mitigation }) => ({
-    cells: [
-      name,
-      mitigation,
-      formatNumber(read('jobs', name)),
-      formatNumber(read('failed_jobs', name)),
-      formatNumber(read('old_value_jobs', name) + read('missed_hand_over_jobs', name)),
-      `${formatNumber(read('http_412', name))} of ${formatNumber(read('requests', name))}`,
-      formatPercentile(report, name, 99),
-      formatPercentile(report, name, 50, 'job_time'),
-      formatPercentile(report, name, 95, 'job_time'),
-    ].map((text) => ({ text })),
-  }))
+  const rows = clients
+    .map((client) => ({ name: client.name, preset: namePreset(client) }))
+    .map(({ name, preset }) => ({
+      cells: [
+        name,
+        preset,
+        formatNumber(read('jobs', name)),
+        formatNumber(read('failed_jobs', name)),
+        formatNumber(read('old_value_jobs', name) + read('missed_hand_over_jobs', name)),
+        `${formatNumber(read('http_412', name))} of ${formatNumber(read('requests', name))}`,
+        formatPercentile(report, name, 99),
+        formatPercentile(report, name, 50, 'job_time'),
+        formatPercentile(report, name, 95, 'job_time'),
+      ].map((text) => ({ text })),
+    }))
   return textTable(columns, rows, { style: { ...style, columns: style.columns - 2 } }).map((line) => `  ${line}`)
 }

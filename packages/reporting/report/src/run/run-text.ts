@@ -61,7 +61,8 @@ const QUESTION_LINES_MAX = 2
  * sections.
  */
 const JOB_LINES_MAX = 9
-const CLIENT_LINES_MAX = 7
+/** Five clients fit into this many lines, with a heading, a line for the retries of each, and the faults. */
+const CLIENT_LINES_MAX = 12
 /**
  * In a scenario without clients, up to this many lines are reserved for the table of steps, so that a long `answer`
  * cannot crowd it out.

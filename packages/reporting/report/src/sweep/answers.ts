@@ -4,6 +4,7 @@
  */
 
 import { groupBy } from '@fourtwelve/protocol'
+import { AS_WRITTEN } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
 import type { RunSummary } from './summarize-run.ts'
 import {
@@ -55,9 +56,15 @@ export interface PlacedCurve {
   readonly points: readonly Place[]
 }
 
+export const nameMitigation = ({ own_retries: hasRetries }: SweepHead, mitigation: string): string =>
+  mitigation === 'none' && hasRetries === true ? AS_WRITTEN : mitigation
+
 /** Names a curve by how it differs from the others, as in `batch, lag=1s`. A single curve has an empty name. */
 export function nameJudgedCurve(head: SweepHead, { mitigation, points: [first] }: PlacedCurve): string {
-  const parts = [head.mitigations.join() === 'none' ? '' : mitigation, first ? describeOtherValues(head, first) : '']
+  const parts = [
+    head.mitigations.join() === 'none' ? '' : nameMitigation(head, mitigation),
+    first ? describeOtherValues(head, first) : '',
+  ]
   return parts.filter((part) => part !== '').join(', ')
 }
 

@@ -1,6 +1,7 @@
 /** Formats the output of `sweep --markdown`. */
 
 import type { Result } from '@fourtwelve/checker'
+import { AS_WRITTEN } from '@fourtwelve/scenario'
 import { formatShare } from '@fourtwelve/text'
 import { jobText } from '../compare/comparison-report.ts'
 import { addOutdatedShares } from '../compare/comparison-rows.ts'
@@ -49,6 +50,7 @@ function tabulateCurve(sweep: SweepJson, { points }: SweepCurve, name: string): 
         : [...listCosts({ row, run }), nameVerdict(run)]),
     ]
   })
-  const heading = name === 'none' ? 'The values that were run' : `The values that were run with ${name}`
+  const heading =
+    name === 'none' || name === AS_WRITTEN ? 'The values that were run' : `The values that were run with ${name}`
   return { heading, titles: [scale.name, 'jobs that fail', 'stale', ...costs], rows, names: 1, notes: [] }
 }

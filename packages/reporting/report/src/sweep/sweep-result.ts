@@ -23,8 +23,9 @@ export interface SweepJson {
    * It adds `why_invalid`, and the `replaces_links` of points.
    * Format 14 adds sweeps over any path: `axes`, `answers`, the `values` of points, and the `run` of rows.
    * It has rows of model 11, in which `java-retry` repeats no rejected login.
+   * Format 15 has rows of model 12, in which `retry` no longer borrows the Go client's waits. It adds `own_retries`.
    */
-  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 13 | 14
+  readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 13 | 14 | 15
   /** The version of fourtwelve that began the sweep. It is absent if that was 1.3.0 or older. */
   readonly release?: string
   /** The command that repeats the sweep. It is the same for all shards. */
@@ -45,6 +46,8 @@ export interface SweepJson {
   /** Why each mitigation that has no curve was left out. */
   readonly left_out?: Readonly<Record<string, string>>
   readonly assumptions?: readonly string[]
+  /** Is true if a client of the file states its own retries, which the mitigation `none` keeps. */
+  readonly own_retries?: true
   /** The name of the x axis, along which the curves run. */
   readonly axis: string
   /** `axes` is present if a path other than `lag`, `standbys` and `rate` is swept. Then `run` judges each point. */

@@ -269,3 +269,19 @@ export function createDistribution(dist: DistributionName, given: object): Distr
   const error = validateDistribution(distribution)
   return error === null ? distribution : { error }
 }
+
+interface Quantile {
+  /** This share of the times is at most `time`. The share is above 0 and below 1, and the time is above 0. */
+  readonly share: number
+  readonly time: Micros
+}
+
+/** Rounding `sigma` to this many digits keeps it readable, and hardly moves the quantiles. */
+const SIGMA_DIGITS = 4
+
+/** Returns the lognormal distribution through two quantiles, or an error if its parameters exceed their limits. */
+export function fitLognormal(low: Quantile, high: Quantile): Distribution | { readonly error: string } {
+  const sigma = ln(high.time / low.time) / (normalQuantile(high.share) - normalQuantile(low.share))
+  const median = Math.max(1, Math.round(low.time * exp(-sigma * normalQuantile(low.share))))
+  return createDistribution('lognormal', { median, sigma: Number(sigma.toPrecision(SIGMA_DIGITS)) })
+}

@@ -26,6 +26,8 @@ import { formatJobTime } from './tables.ts'
 import { formatP99, markHeading, warnOfTail } from './validity.ts'
 
 export interface FileRow extends JobsRow {
+  /** The name to show to people, if it differs from `name`. */
+  readonly title?: string | undefined
   /** `client` is null if the row has the jobs of all clients. */
   readonly client: string | null
   /** Maps each path of `--over` to its value in this row. */
@@ -100,7 +102,7 @@ function groupRows(rows: readonly FileRow[], keys: readonly GroupKey[]): readonl
   const listsValues =
     new Set(rows.map((row) => pickKeys(row, ['name', 'standbys', 'lag', 'client']))).size < rows.length
   const groups = new Map<string, Group>()
-  for (const row of rows) {
+  for (const row of rows.map((one) => ({ ...one, name: one.title ?? one.name }))) {
     const { name, over } = row
     const subject = listsValues && over !== undefined ? `${name} by ${joinWords(Object.keys(over))}` : null
     const own = subject === null ? row : { ...row, name: Object.values(over ?? {}).join(', ') }
@@ -187,7 +189,7 @@ export function summarizeFileJobs(result: FileJobs, style: TextStyle, isVerbose:
   return {
     subject: [
       `${isProgram ? truncate(name, NAME_LENGTH_MAX) : name}, on live clusters of fourtwelve; these are not Vault's figures.`,
-      ...(!isProgram && rows.some((row) => row.name === 'none')
+      ...(!isProgram && rows.some((row) => row.name === 'none' && row.title === undefined)
         ? ['The row none is the file as it is, with any retries that its clients have.']
         : []),
       isProgram
