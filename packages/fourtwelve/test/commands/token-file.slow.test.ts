@@ -8,7 +8,7 @@ import { createUserProject } from './user-project.ts'
 /** The token has no prefix of Vault, so no pattern can recognize it. */
 const MARKED = 'MarkedTokenOfTheUser'
 const TOKEN_FILE = 'home/.vault-token'
-const HINT = 'The likely cause is ~/.vault-token'
+const HINT = 'The likely cause is ~/.vault-token. The command sent the token from that file, and the test cluster'
 const SEND = 'curl -sf -H "X-Vault-Token: $(cat ~/.vault-token)" "$VAULT_ADDR/v1/auth/token/lookup-self"'
 const LOG_IN = `curl -sf -o /dev/null -d '{"password":"pw"}' "$VAULT_ADDR/v1/auth/userpass/login/ci"`
 const FOURTWELVE = `unset VAULT_TOKEN; "${process.execPath}" "${BIN}"`

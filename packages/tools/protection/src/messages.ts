@@ -94,7 +94,7 @@ function formatRestoreCommand(copy: string, path: string): string {
 
 export function describeRefusedToken(path: string, env: Environment): string {
   const name = path === join(findHome(env), TOKEN_FILE) ? `~/${TOKEN_FILE}` : showControlCharacters(showPath(path))
-  return `The likely cause is ${name}: the command sent the token in that file, which the test cluster does not know. Make the command ignore the file, or start fourtwelve with another HOME.`
+  return `The likely cause is ${name}. The command sent the token from that file, and the test cluster refused it. Make the command ignore the file, or start fourtwelve with another HOME.`
 }
 
 export const describeAgentCommand = (configuration: string): string =>
