@@ -34,7 +34,7 @@ interface UserCommands {
 export interface ProtectionPlan {
   /** The calls of Terraform that are known from the text of the commands. */
   readonly parsedCalls: Readonly<Record<keyof UserCommands, readonly TerraformCall[]>>
-  /** Lists the calls of Vault Agent or Proxy that the text of the commands shows, if they get these further variables. */
+  /** Lists the calls of Vault Agent or Proxy that the text of the commands shows, given further variables. */
   readonly listAgentCalls: (phase: keyof UserCommands, variables: Environment) => readonly AgentCall[]
   /** The files of an Agent that a script may start, with their content from before the setup. */
   readonly possibleAgentFiles: FileSnapshot

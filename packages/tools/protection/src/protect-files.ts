@@ -11,22 +11,13 @@
 
 import { wasTokenRefused } from '@fourtwelve/test-cluster'
 import { UserError } from '@fourtwelve/text'
-import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { AgentCall } from './agent-calls.ts'
 import { AgentGuard } from './agent-guard.ts'
 import { CallCopier } from './call-copier.ts'
 import { CallGuard } from './call-guard.ts'
 import { Evidence } from './evidence.ts'
-import {
-  hasSameOwner,
-  isSame,
-  listChanges,
-  readEntry,
-  resolveLinks,
-  type FileSnapshot,
-  type SavedEntry,
-} from './file-snapshot.ts'
+import { isSame, listChanges, readEntry, resolveLinks, type SavedEntry } from './file-snapshot.ts'
 import { inheritEnvironment } from './inherited-environment.ts'
 import {
   createAgentRefusal,
@@ -35,16 +26,15 @@ import {
   describeRefusedToken,
   describeShallowSearch,
   reportKilledRun,
-  reportOutcome,
   showPath,
   warnOfTemporaryState,
-  type LeftFile,
   type Say,
 } from './messages.ts'
-import { handOverPaths, listOtherRuns, type OtherRun } from './other-runs.ts'
+import { listOtherRuns, type OtherRun } from './other-runs.ts'
 import type { ProtectionPlan } from './plan-protection.ts'
 import { Replacer } from './replacer.ts'
-import { appendPaths, ORIGINALS, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
+import { restoreFiles } from './restore-files.ts'
+import { appendPaths, readPhase, RUN_FILES, SavedCopies, UPDATED } from './saved-copies.ts'
 import { readBackend } from './terraform-backend.ts'
 import type { TerraformCall } from './terraform-calls.ts'
 import { setEntry, TrackedFiles } from './tracked-files.ts'
@@ -208,7 +198,15 @@ class Protection {
     process.off('exit', this.end)
     this.#wrappers.stop()
     try {
-      const left = this.#restore()
+      const run = {
+        files: this.#files,
+        copies: this.#copies,
+        copier: this.#copier,
+        replacer: this.#replacer,
+        agent: this.#agent,
+        listOtherRuns: () => this.#listOtherRuns(),
+      }
+      const left = restoreFiles(run, this.#options.say)
       this.#copies.close((copy) => left.some((file) => file.copy === copy))
     } catch (error) {
       const message = `error: your files may not be restored: ${describeError(error)}. The copies are in:`
@@ -305,65 +303,6 @@ class Protection {
       results.addLateCopy(path)
       setEntry(this.#afterSetup, path, current.get(path))
     }
-  }
-
-  /**
-   * Restores what our commands have written, and returns the changed files that are left for the user to decide about.
-   */
-  #restore(): readonly LeftFile[] {
-    const { users, current, ours } = this.#files
-    const { directory } = this.#copies
-    appendPaths(directory, RUN_FILES.ending, [])
-    this.#copier.releaseTemporary(this.#files)
-    this.#files.examine()
-    for (const path of this.#agent.ofSetup) ours.delete(path)
-    const restorable = listChanges(users, current).filter((path) => ours.has(path))
-    const { handedOver, disputed } = handOverPaths(restorable, this.#files, this.#listOtherRuns())
-    const failures = this.#replacer.replace(
-      restorable.filter((path) => !handedOver.includes(path)),
-      users,
-    )
-
-    const left = [
-      ...listChanges(this.#files.original, users).flatMap((path) =>
-        this.#leave(path, this.#files.original, this.#files.explainKeptChange(path)),
-      ),
-      ...disputed.flatMap((path) => this.#leave(path, users, 'another run of fourtwelve still uses it')),
-      ...[...failures].flatMap(([path, reason]) => this.#leave(path, users, reason)),
-    ]
-    const undone = [...this.#replacer.replaced].filter(
-      (path) => ours.has(path) && isSame(users.get(path), current.get(path)),
-    )
-    const disowned = undone.flatMap((path) => {
-      const [wanted, found] = [users.get(path), current.get(path)]
-      const isWrong = typeof wanted === 'object' && typeof found === 'object' && !hasSameOwner(wanted, found)
-      return isWrong ? [[path, wanted] as const] : []
-    })
-    const { versions } = this.#replacer
-    const agentVersions = new Map([...versions].filter(([path]) => this.#agent.paths.has(path)))
-    const outcome = {
-      disowned: new Map(disowned),
-      agentVersions,
-      restored: undone.filter((path) => users.has(path)),
-      deleted: undone.filter((path) => !users.has(path)),
-      handedOver: handedOver.filter((path) => !disputed.includes(path)),
-      hasDiscarded: versions.size > agentVersions.size || this.#copier.hasIntermediateCopies(),
-      outsideResource: this.#replacer.outsideResource,
-      left,
-    }
-    reportOutcome(outcome, directory, this.#options.say)
-    return left
-  }
-
-  /** Describes a file that stays as it is, and makes sure that its content in `earlier` has a copy on the disk. */
-  #leave(path: string, earlier: FileSnapshot, reason: string | null): readonly LeftFile[] {
-    const entry = earlier.get(path)
-    if (typeof entry !== 'object')
-      return typeof this.#files.current.get(path) === 'object' ? [{ path, copy: null, reason }] : []
-    const folder = isSame(entry, this.#files.original.get(path)) ? ORIGINALS : UPDATED
-    const copy = this.#copies.locate(folder, path)
-    if (folder === UPDATED || !existsSync(copy)) this.#copies.write(folder, earlier, [path])
-    return [{ path, copy, reason }]
   }
 
   /** Examines the files, and copies those that the user has changed, because our next command may overwrite them. */

@@ -13,7 +13,7 @@ export interface TerraformFile {
   readonly badLine: number | null
 }
 
-/** Blocks and objects are read down to this depth, because the settings that matter for protection are never nested deeper. */
+/** Blocks and objects are read down to this depth, because no setting that matters here is nested deeper. */
 const BLOCK_LEVELS_MAX = 3
 const CACHED_FILES_MAX = 1_000
 

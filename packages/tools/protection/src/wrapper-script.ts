@@ -205,7 +205,7 @@ export function parseReports(text: string): readonly ProgramCall[] {
 export const toTerraformCall = (report: ProgramCall): TerraformCall | null =>
   findTerraformCall({ ...report, words: ['terraform', ...report.words] })
 
-/** Converts the report of the wrapper of `vault` or `bao` to a call. Returns null for a report of Terraform's wrapper. */
+/** Converts a wrapper's report to a call of Agent or Proxy. Returns null for a call of Terraform. */
 export function toAgentCall(report: ProgramCall): AgentCall | null {
   if (!AGENT_SUBCOMMANDS.includes(report.words[0] ?? '')) return null
   const values = report.words.slice(-AGENT_VARIABLES.length)

@@ -81,15 +81,21 @@ describe('a remote state, in a call that no wrapper sees', () => {
 })
 
 describe('the address of another server', () => {
-  const require = (requirement: string) => `terraform {\n required_providers {\n ${requirement}\n }\n}\n`
+  const requireProvider = (requirement: string) => `terraform {\n required_providers {\n ${requirement}\n }\n}\n`
   const provide = (name: string) => `provider "${name}" {\n address = "https://a.invalid"\n}\n`
-  const OPENBAO = require('openbao = { source = "hashicorp/vault" }')
+  const OPENBAO = requireProvider('openbao = { source = "hashicorp/vault" }')
 
   test.each([
     [true, { 'a.tf': OPENBAO + provide('openbao') }],
-    [true, { 'a.tf': provide('b'), 'b.tf': require('b = {\n version = "4"\n "source" : "a.invalid/Team/Vault"\n}') }],
-    [true, { 'a.tf': require('b = { source = "hashicorp/vault", configuration_aliases = [b.c] }') + provide('b') }],
-    [true, { 'a.tf': require('vault = "~> 3"') + provide('vault') }],
+    [
+      true,
+      { 'a.tf': provide('b'), 'b.tf': requireProvider('b = {\n version = "4"\n "source" : "a.invalid/Team/Vault"\n}') },
+    ],
+    [
+      true,
+      { 'a.tf': requireProvider('b = { source = "hashicorp/vault", configuration_aliases = [b.c] }') + provide('b') },
+    ],
+    [true, { 'a.tf': requireProvider('vault = "~> 3"') + provide('vault') }],
     [
       true,
       { 'a.tf': provide('b'), 'b.tf.json': '{"terraform":{"required_providers":{"b":{"source":"hashicorp/vault"}}}}' },
@@ -97,7 +103,7 @@ describe('the address of another server', () => {
     [true, { 'a.tf': 'module "m" { source = "./m" }', 'm/a.tf': OPENBAO + provide('openbao') }],
     [true, { 'a.tf': OPENBAO, 'tests/a.tftest.hcl': provide('openbao') }],
     [false, { 'a.tf': OPENBAO + provide('consul') }],
-    [false, { 'a.tf': require('vault = { source = "team/keyvault" }') + provide('vault') }],
+    [false, { 'a.tf': requireProvider('vault = { source = "team/keyvault" }') + provide('vault') }],
   ])('is refused (%s) by the source of its provider, in %j', (isRefused, files) => {
     const run = () => createProject(files).check('tofu test')
     if (isRefused) expect(run).toThrow('https://a.invalid')

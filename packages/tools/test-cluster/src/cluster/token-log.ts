@@ -1,7 +1,7 @@
 /**
  * Records the tokens that clients have obtained or looked up at a cluster, as digests in a file. The protection of
- * files uses the log to tell a login at this cluster from a login at the user's real server. The log also has the tokens
- * that the cluster has refused, so that a failure can be traced to the user's token file.
+ * files uses the log to tell a login at this cluster from a login at the user's real server. The log also has the
+ * tokens that the cluster has refused, so that a failure can be traced to the user's token file.
  */
 
 import { tryOr } from '@fourtwelve/text'
