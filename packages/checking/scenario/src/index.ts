@@ -60,6 +60,13 @@ export { scenarioJsonSchema } from './schema/json-schema.ts'
 export { STARTER_SCENARIO } from './parse/starter.ts'
 export { convertFlag } from './parse/flag-settings.ts'
 export { ROOT_WRITE } from './model/request-template.ts'
+export {
+  isSecretPlace,
+  replaceInFile,
+  replaceInSetting,
+  type ReplaceSecret,
+  type SecretValue,
+} from './parse/secret-values.ts'
 export { setsLag, type Setting } from './parse/set-value.ts'
 export { type ReadText, type Trace, type TraceSource } from './schema/context.ts'
 export { closestMatch } from './problems/closest-match.ts'
@@ -68,7 +75,8 @@ export { RETRIES_MAX } from './schema/retry.ts'
 export type { NodeWork } from './evaluate/flow-steps.ts'
 export { CORES_MAX, keepOpenParts } from './schema/situation.ts'
 export { Latencies } from './evaluate/latencies.ts'
-export type { Measurements, Rejection } from './evaluate/measurements.ts'
+export type { Measurements } from './evaluate/measurements.ts'
+export type { Rejection } from './evaluate/rejections.ts'
 export { killsForever, prepareRun, type OnExchange, type ScenarioRun } from './run/scenario.ts'
 export { findHighestTried, listLagTrials, listVaryingLags, writeLagSettings, type LagTrial } from './run/lag-trials.ts'
 export {

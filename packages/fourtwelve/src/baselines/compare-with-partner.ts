@@ -1,7 +1,7 @@
 /** Loads the baseline's side of a comparison, and compares the new side with it. */
 
 import { listFindings } from '@fourtwelve/checker'
-import type { ReadText } from '@fourtwelve/scenario'
+import type { ReadText, Setting } from '@fourtwelve/scenario'
 import { formatNumber } from '@fourtwelve/text'
 import {
   compareWithBaseline,
@@ -16,9 +16,11 @@ import {
 import { tuneIfLong } from '../runners/v8-settings.ts'
 import { startActivity } from '../terminal/activity.ts'
 import type { Io } from '../terminal/io.ts'
+import { VERSION } from '../terminal/version.ts'
 import type { EarlierFile } from './earlier-files.ts'
+import { restoreSource } from './masked-source.ts'
 import type { SavedFile, SavedRun } from './saved-results.ts'
-import { loadEarlierFile, loadSavedSource, type SourceFlags } from './source.ts'
+import { loadEarlierFile, type SourceFlags } from './source.ts'
 
 export type EarlierSide = Side<SavedSample> | Compared
 
@@ -36,11 +38,17 @@ export async function loadFileSide(
   return 'problem' in definition ? skipInvalid(definition.problem) : { origin, definition, samples: new Map() }
 }
 
-/** Loads a saved result of the baseline. Its scenario keeps the flags that it ran with. */
-export async function loadSavedSide({ path, source }: SavedFile, run: SavedRun): Promise<EarlierSide> {
-  const definition =
-    source === undefined || run.flags === undefined ? null : await loadSavedSource(path, source, run.flags)
-  return definition !== null && 'problem' in definition ? skipInvalid(definition.problem) : { ...run, definition }
+/** Loads a saved result of the baseline. Its scenario keeps its own flags, but takes their secrets from `set`. */
+export async function loadSavedSide(
+  { path, source }: SavedFile,
+  run: SavedRun,
+  set: readonly Setting[],
+): Promise<EarlierSide> {
+  const { flags, origin } = run
+  if (source === undefined || flags === undefined) return { ...run, definition: null }
+  const definition = await restoreSource(path, { source, flags }, set, origin.version === VERSION)
+  if ('request' in definition) return skipComparison(definition.request)
+  return 'problem' in definition ? skipInvalid(definition.problem) : { ...run, definition }
 }
 
 const ONLY_FIGURES = 'The baseline has no scenario, so only the jobs of one run were compared. Save it again.'

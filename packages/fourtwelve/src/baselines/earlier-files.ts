@@ -37,6 +37,12 @@ export function describeEarlierFile(path: string, location: string, readText: Re
   }
 }
 
+/** Searches for the two keys one after the other, because one pattern would search again after each `clients`. */
+function looksLikeJobs(text: string): boolean {
+  const start = text.search(/\bclients["']?\s*:/)
+  return start >= 0 && /\bflow["']?\s*:/.test(text.slice(start))
+}
+
 /**
  * Lists the baseline's files at the paths of `files`. If one is missing, it may have been moved, so the list also has
  * each scenario of the baseline whose path does not exist in the current directory.
@@ -70,7 +76,7 @@ export async function listEarlierFiles(
     const location = join(directory, path)
     if (existsSync(path) || found.some((one) => one.location === location)) return false
     const read = readScenario(location, readText)
-    return 'text' in read && /\bclients["']?\s*:[^]*\bflow["']?\s*:/.test(read.text)
+    return 'text' in read && looksLikeJobs(read.text)
   })
   return [...found, ...gone.toSorted().map((path) => describeEarlierFile(path, join(directory, path), readText))]
 }

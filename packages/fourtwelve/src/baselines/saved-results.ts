@@ -78,6 +78,7 @@ const ofRun = {
       set: z.array(z.tuple([text, text])),
       seed: z.int().nonnegative().nullable(),
       mitigation: text.nullable(),
+      masked: z.object({ changes_result: z.boolean(), result: text.nullable() }).optional(),
     })
     .optional(),
 }

@@ -13,8 +13,11 @@ import { loadRun } from '../inputs/load-run.ts'
 import { openTraces } from '../inputs/load-scenario.ts'
 import { readScenario } from '../inputs/shipped-scenarios.ts'
 
-/** The format number of a saved result. The results of release 2.0.0 have no number, and count as format 1. */
-export const BASELINE_FORMAT = 2
+/**
+ * The format number of a saved result. The results of release 2.0.0 have no number, and count as format 1. Format 3 has
+ * placeholders for the secrets of `--set`, and adds `flags.masked`.
+ */
+export const BASELINE_FORMAT = 3
 
 interface SavedTrace {
   readonly file: string
@@ -31,6 +34,11 @@ export interface SourceFlags {
   readonly set: readonly Setting[]
   readonly seed: number | null
   readonly mitigation: string | null
+  /**
+   * This field is present if `set` has placeholders. `changes_result` says whether the scenario needs the real values,
+   * and `result` is a digest of its simulation with them.
+   */
+  readonly masked?: { readonly changes_result: boolean; readonly result: string | null } | undefined
 }
 
 interface GivenFlags {

@@ -100,5 +100,6 @@ export function sweepData(sweep: SweepJson, result: Result, runs: SweepRuns): Co
     lag: null,
     again: null,
     scenarios: scenarios.map(([, scenario]) => scenario),
+    ...(runs.needs_values && { needsValues: true }),
   }
 }

@@ -25,6 +25,8 @@ export interface FileFinding {
   readonly tries: number
   /** Whether shrinking stopped at a limit, in which case a smaller failing scenario may exist. */
   readonly cut_short: boolean
+  /** This is true if `scenario` gives another result until its placeholders get the values of `--set` back. */
+  readonly needs_values?: true
 }
 
 export interface FileResult extends Part, FileTotals {
@@ -33,7 +35,8 @@ export interface FileResult extends Part, FileTotals {
    * Format 2 leaves prose out of `digest`, and adds `earlier_digests`. Format 3 adds `mitigation`. The later formats
    * differ in how their seeds were run, and format 8 also adds `forwarded_reads`. Format 9 adds `kept_lags` and
    * `unmet_conditions`. Format 10 adds `findings` and the fields that they are decided from. Format 11 has also
-   * tried unlucky routes, and single outages during a job. In format 12, `retry` no longer borrows the Go client's waits.
+   * tried unlucky routes, and single outages during a job. In format 12, `retry` no longer borrows the Go client's
+   * waits, and the secrets of `--set` have placeholders.
    */
   readonly version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12
   readonly verdict: Verdict
@@ -109,15 +112,16 @@ const schema: z.ZodType<FileResult> = z.object({
       scenario: z.string(),
       tries: count,
       cut_short: z.boolean(),
+      needs_values: z.literal(true).exactOptional(),
     })
     .nullable(),
   unmet_conditions: UNMET_LIST.optional(),
 })
 
-export const FILE_RESULT_FORMAT: PartFormat<FileResult> = {
-  kind: 'fuzz-file',
-  command: 'fuzz FILE',
-  schema,
-  // Before format 9, a command without `--lag` was saved with the default range.
-  listCommands: ({ command, version }) => [command, ...(version < 9 ? [command.replace(/ --lag 0s\.\.5s$/, '')] : [])],
-}
+export const FILE_RESULT_FORMAT: PartFormat<FileResult> = { kind: 'fuzz-file', command: 'fuzz FILE', schema }
+
+/** Lists the commands that may continue a part. Before format 9, the default `--lag` was saved too. */
+export const listFileCommands = ({ command, version }: FileResult): readonly string[] => [
+  command,
+  ...(version < 9 ? [command.replace(/ --lag 0s\.\.5s$/, '')] : []),
+]

@@ -3,7 +3,7 @@
 import { RATE_MAX, RATE_MIN } from '@fourtwelve/real-run/load'
 import type { Setting } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
-import { InvalidArgumentError } from 'commander'
+import { InvalidArgumentError, Option } from 'commander'
 import { readInteger } from '../terminal/read-integer.ts'
 import type { BaselineFlags } from './baseline.ts'
 
@@ -77,6 +77,12 @@ export const readRate = (text: string): number =>
 
 export const readSeed = (text: string): number =>
   readInteger(text, { min: 0, max: Number.MAX_SAFE_INTEGER, range: '0 to 2^53-1' })
+
+export const setOption = (): Option =>
+  new Option(
+    '--set <path=value>',
+    'override a value in the file (repeatable); reports mask secrets and request data',
+  ).argParser(readSetting)
 
 /** Parses `a.b=c`, and appends it to the earlier settings. The value may contain `=`. */
 export function readSetting(text: string, before: readonly Setting[] = []): readonly Setting[] {

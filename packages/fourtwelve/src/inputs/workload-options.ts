@@ -6,7 +6,7 @@ import { DEFAULT_CORES, PARTS } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { dialectOption } from './dialect-option.ts'
-import { readSeed, readSetting } from './run-options.ts'
+import { readSeed, setOption } from './run-options.ts'
 import { jobsOption } from '../terminal/jobs-option.ts'
 import { platformOption } from './platform-option.ts'
 import { listFlags, type WorkloadOptions } from './workload.ts'
@@ -46,7 +46,7 @@ export function addWorkloadOptions(command: Command): void {
       readMitigations,
     )
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
-    .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
+    .addOption(setOption())
     .addOption(jobsOption())
 }
 

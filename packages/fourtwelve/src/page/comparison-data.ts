@@ -42,10 +42,12 @@ import {
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { AS_WRITTEN, hasOwnRetries, hasHandOver, type Scenario } from '@fourtwelve/scenario'
 import { isDeepStrictEqual } from 'node:util'
+import type { Mask } from '../masking/mask.ts'
+import { maskScenario } from '../masking/same-result.ts'
 import { readPlayground } from './write-page.ts'
 
 /** `commandWithLag` ends in `--lag`. The page appends a lag, to show how to repeat the comparison at that lag. */
-export function comparisonData(report: ComparisonReport, commandWithLag: string): ComparisonData {
+export function comparisonData(report: ComparisonReport, commandWithLag: string, mask: Mask): ComparisonData {
   const { scenario, runtime, results } = report
   const { workload, seed, rows, recommendation, command } = comparisonJson(report)
   const lag = getHandleLag(scenario.lag)
@@ -60,6 +62,7 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
     recorded[results.findIndex((result) => result === lead)]?.recording,
     recorded.flatMap((one) => one?.recording ?? []),
   )
+  const embedded = runtime === 'live' ? null : maskScenario(scenario, mask)
   return {
     view: 'comparison',
     title: `compare ${workload}`,
@@ -98,13 +101,14 @@ export function comparisonData(report: ComparisonReport, commandWithLag: string)
       picture:
         recorded[at] === undefined
           ? null
-          : drawJob(recorded[at].recording, job, zoneKindsOf(recorded[at].changed), lag.time),
+          : drawJob(mask.data(recorded[at].recording), job, zoneKindsOf(recorded[at].changed), lag.time),
       curve: [],
     })),
     command,
     lag,
     ...(lag.kind === 'random' && { randomLag: describeWholeLag(scenario) }),
-    again: runtime === 'live' ? null : prepareOtherLags(scenario, commandWithLag),
+    again: embedded && prepareOtherLags(embedded, commandWithLag),
+    ...(embedded === null && runtime !== 'live' && { needsValues: true }),
   }
 }
 

@@ -5,6 +5,8 @@ import { findCause, findCauseOfSimilarRun, zoneKindsOf, type RunData } from '@fo
 import { formatDuration, MICROS_PER_MS } from '@fourtwelve/protocol'
 import { describeOrigin, describePass, tabulateChanges } from '@fourtwelve/report'
 import type { RunReport } from '@fourtwelve/verdict'
+import type { Mask } from '../masking/mask.ts'
+import { maskScenario } from '../masking/same-result.ts'
 import { findOrigin } from '../terminal/origin.ts'
 import { resultData } from './result-data.ts'
 
@@ -14,6 +16,7 @@ export interface RunOrigin {
   readonly command: string
   /** Whether the command line has changed the scenario, so that the file's `answer` is about another run. */
   readonly isChanged?: boolean
+  readonly mask: Mask
 }
 
 /** The codes of findings that come from a repeat or a baseline. The run that the page draws may show no harm at all. */
@@ -32,12 +35,13 @@ const isDecidedElsewhere = ({ result: { verdict, findings } }: RunReport): boole
 const describeSetup = ({ runtime, scenario: { duration } }: RunReport): string =>
   `This run was ${runtime === 'live' ? 'measured live' : 'simulated'}${duration === null ? '' : `, with jobs for ${formatDuration(duration)}`}.`
 
-export function runData(report: RunReport, { file, recording, command, isChanged = false }: RunOrigin): RunData {
+export function runData(report: RunReport, { file, recording, command, isChanged = false, mask }: RunOrigin): RunData {
   const { scenario, seed, runtime, evaluation } = report
   const violated = evaluation.invariants.find(({ verdict }) => verdict === 'violated')
   const lag = medianLag(scenario.lag)
   // The simulations that test the cause use fake cryptography.
   const isRepeatable = runtime === 'simulation' && scenario.crypto === 'fake'
+  const embedded = runtime === 'live' ? null : maskScenario(scenario, mask)
   return {
     view: 'run',
     title: file,
@@ -49,9 +53,10 @@ export function runData(report: RunReport, { file, recording, command, isChanged
     ...(isDecidedElsewhere(report) && { isDecidedElsewhere: true }),
     tables: tabulateChanges(report.baseline),
     ...resultData(report.result, describePass(report)),
-    scenario: runtime === 'live' ? null : scenario,
+    scenario: embedded,
+    ...(embedded === null && runtime !== 'live' && { needsValues: true }),
     lag: lag === null ? null : lag / MICROS_PER_MS,
-    ...(runtime === 'live' && { liveLag: scenario.lag }),
+    ...(embedded === null && { statedLag: scenario.lag }),
     zones: zoneKindsOf(scenario),
     hasClients: scenario.clients.length > 0,
     unit: 'job',
@@ -63,8 +68,8 @@ export function runData(report: RunReport, { file, recording, command, isChanged
             text: violated.counterexample.explanation,
             at: violated.counterexample.t / MICROS_PER_MS,
           },
-    recording,
-    cause: isRepeatable ? findCause(scenario, recording) : findCauseOfSimilarRun(scenario, recording),
+    recording: mask.data(recording),
+    cause: mask.data(isRepeatable ? findCause(scenario, recording) : findCauseOfSimilarRun(scenario, recording)),
     command,
   }
 }

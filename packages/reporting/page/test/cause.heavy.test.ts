@@ -108,7 +108,7 @@ it.each([
 ])('describes the lag %s as the terminal does, also for a live run', (lag, words) => {
   const data = run(jobs(useToken('app')), null, lag)
   expect(readHeading(data)).toContain(`The lag was ${words}. `)
-  expect(readHeading({ ...data, scenario: null, liveLag: data.scenario.lag })).toContain(`The lag was ${words}. `)
+  expect(readHeading({ ...data, scenario: null, statedLag: data.scenario.lag })).toContain(`The lag was ${words}. `)
 })
 
 it('says that jobs fail without lag, if they succeed only without network and disk delays', () => {

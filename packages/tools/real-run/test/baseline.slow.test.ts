@@ -43,7 +43,7 @@ function withTime(ms: number): string {
 test('the result has the real times and a format number, but no scenario or secret', () => {
   const times = { p50: expect.any(Number), p95: expect.any(Number), p99: expect.any(Number) }
   const result = JSON.parse(saved)
-  expect(result).toMatchObject({ baseline_format: 2, real: { clients: [{ job_time_ms: times, latency_ms: times }] } })
+  expect(result).toMatchObject({ baseline_format: 3, real: { clients: [{ job_time_ms: times, latency_ms: times }] } })
   expect(result.client_samples.web).toMatchObject({ jobs: 12, job_time_ms: { p50: result.real.job_time_ms.p50 } })
   expect(saved).not.toMatch(/hunter|"source"|"active_requests"/)
   expect(saved).not.toContain(cluster.token)

@@ -24,7 +24,6 @@ import {
   type ServedReply,
   type VaultRequest,
 } from '@fourtwelve/protocol'
-import { rejectionReason } from './check-reply.ts'
 import { FailureCauses } from './failure-causes.ts'
 import { FlowSteps } from './flow-steps.ts'
 import { ResponseMarker } from './mark-responses.ts'
@@ -36,6 +35,7 @@ import { METRICS, type MetricName } from '../model/metrics.ts'
 import type { ClientLoad, FaultRow, PlannedFault } from '../model/scenario.ts'
 import { getWrittenName } from '../model/situation.ts'
 import type { Attempt, OperationEnd } from '../requests/operation.ts'
+import { Rejections, type Rejection } from './rejections.ts'
 import { ReplicationLag } from './replication-lag.ts'
 import { countJob, newTally, type Counts, type JobLoad, type Tally } from './tally.ts'
 import { WriteOutages } from './write-outages.ts'
@@ -61,19 +61,6 @@ interface Injection {
   readonly times: number
 }
 
-/** Attempts that were rejected for the same reason. */
-export interface Rejection {
-  readonly status: number
-  readonly reason: string
-  count: number
-}
-
-/**
- * The maximum number of distinct rejection reasons for each client. Some reasons contain ids, so there can be any
- * number.
- */
-const REASONS_MAX = 100
-
 const STATUS_METRICS: Readonly<Record<number, keyof Counts>> = {
   307: 'http_307',
   400: 'http_400',
@@ -88,8 +75,7 @@ export class Measurements {
   readonly #clients = new Map<string, Tally>()
   /** `#wholes` maps each copy of a client that is split among programs to the tally that all its copies share. */
   readonly #wholes = new Map<string, Tally>()
-  /** The rejections by client, and then by status and reason. */
-  readonly #rejections = new Map<string, Map<string, Rejection>>()
+  readonly #rejections = new Rejections()
   readonly #outages: WriteOutages
   readonly replicationLag: ReplicationLag = new ReplicationLag()
   readonly flowSteps: FlowSteps = new FlowSteps()
@@ -102,7 +88,6 @@ export class Measurements {
   readonly #injections = new Map<PlannedFault, Injection>()
   #missedWrites = 0
   #lastJobEnd = micros(0)
-  readonly #unsupported = new Set<string>()
   /** Write outages are measured only in the primary, because it writes the data that all clusters share. */
   readonly #primary: ClusterName
 
@@ -125,7 +110,7 @@ export class Measurements {
     const isStale = marks.includes('stale-read')
     if (result.kind === 'reply') {
       const { reply, served } = result.value
-      this.#explain(client, result.value)
+      this.#rejections.add(client, result.value)
       if (inFlow !== undefined) {
         const { position, request, job } = inFlow
         this.flowSteps.record(client, position, { request, reply, served })
@@ -230,12 +215,17 @@ export class Measurements {
 
   /** Returns the features that requests needed but that are not simulated, such as `pki` or `auth/ldap`. */
   unsupported(): readonly string[] {
-    return [...this.#unsupported].sort()
+    return this.#rejections.listUnsupported()
   }
 
   /** Why attempts of a client were rejected, other than for lag. The most frequent reason is first. */
   rejections(client: string): readonly Rejection[] {
-    return [...(this.#rejections.get(client)?.values() ?? [])].toSorted((a, b) => b.count - a.count)
+    return this.#rejections.list(client)
+  }
+
+  /** Rewrites the texts that come from responses, which can quote a value of a request. */
+  rewriteTexts(rewrite: (text: string) => string): void {
+    this.#rejections.rewriteTexts(rewrite)
   }
 
   /** Returns the jobs a second that the clients have started together, or null if no client repeats its flow. */
@@ -301,18 +291,6 @@ export class Measurements {
     const base = METRICS[name].shareOf
     if (aggregate.kind !== 'rate' || base === null) return count
     return counts[base] === 0 ? 0 : count / counts[base]
-  }
-
-  #explain(client: string, { reply, served }: ServedReply): void {
-    if (served.unsupported !== undefined) this.#unsupported.add(served.unsupported)
-    const { status } = reply
-    if (status < 400 || isBehind(reply)) return
-    const reason = rejectionReason(reply, served)
-    const key = `${status} ${reason}`
-    const rejections = getOrCreate(this.#rejections, client, () => new Map())
-    const known = rejections.get(key)
-    if (known !== undefined) known.count += 1
-    else if (rejections.size < REASONS_MAX) rejections.set(key, { status, reason, count: 1 })
   }
 
   #tallies(client: string): readonly Tally[] {

@@ -8,7 +8,7 @@ import { Option, type Command } from 'commander'
 import { addBaselineOptions } from '../../inputs/baseline.ts'
 import { readMitigation } from '../../inputs/mitigation-option.ts'
 import { readAxis } from '../../inputs/over-option.ts'
-import { readSeed, readSetting } from '../../inputs/run-options.ts'
+import { readSeed, setOption } from '../../inputs/run-options.ts'
 import { writeReport } from '../../page/write-page.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { exitCodeOf, STRICT_HELP, type ExitCode } from '../../terminal/exit-codes.ts'
@@ -92,7 +92,7 @@ export function addBenchCommand(program: Command, { io, finish }: CommandContext
       `the rows, separated by commas; none is the job as it is (default: eight in first-read; with a file, ${DEFAULT_ROWS.join(', ')}; with --check, only none)`,
       readMitigations,
     )
-    .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
+    .addOption(setOption())
     .option('--over <path=values>', 'with a file: rows for each value of a path of --set (repeatable)', readAxis)
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--by-client', 'with a file: give each client its own rows')

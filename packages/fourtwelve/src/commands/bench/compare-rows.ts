@@ -83,7 +83,7 @@ export async function planBaselines(
   const unmatched = skipComparison(`${flags.baseline} has no such row. Save it with the same flags.`, severity)
   return Promise.all(
     matches.map(async (run) => ({
-      earlier: run === undefined ? unmatched : await loadSavedSide(partner, run),
+      earlier: run === undefined ? unmatched : await loadSavedSide(partner, run, flags.set ?? []),
       toMeasure: null,
     })),
   )

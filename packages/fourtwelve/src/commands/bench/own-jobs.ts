@@ -15,8 +15,10 @@ import {
 import { count, shellQuote } from '@fourtwelve/text'
 import { describeNotApplied, warnOfUnmet, type Compared, type LiveReport, type Samples } from '@fourtwelve/verdict'
 import { listFindings, type Finding } from '@fourtwelve/checker'
+import { maskSource, saveSource } from '../../baselines/masked-source.ts'
 import { BASELINE_FORMAT } from '../../baselines/source.ts'
 import { listBaselineFlags } from '../../inputs/baseline.ts'
+import { createMask } from '../../masking/mask.ts'
 import { checkLiveTime } from '../../runners/live-run.ts'
 import { warmUp } from '../../runners/warm-up.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -47,6 +49,7 @@ export async function benchOwnJobs(
 ): Promise<Outcome> {
   const plan = planRows(file, flags, io)
   const { scenario } = plan
+  const mask = createMask(flags)
   for (const row of plan.rows) checkLiveTime(row.scenario, 'shorten it, as with --set duration=1m')
   const origin = findOrigin(scenario.seed, true)
   const findings = [...plan.findings]
@@ -56,7 +59,7 @@ export async function benchOwnJobs(
   let unmet: readonly Unmet[] = []
   const summarize = (): Outcome => ({
     ...summarizeRows(
-      {
+      mask.data({
         jobs: { name: scenario.name, behindStatus: dialectOf(scenario.server).behind.status, rows },
         origin,
         comparisons,
@@ -65,11 +68,11 @@ export async function benchOwnJobs(
         notApplicable: plan.notApplicable,
         command: formatCommand(file, flags, plan),
         hints: listHints(file, flags, rows),
-      },
+      }),
       flags,
       io,
     ),
-    saved: { baseline_format: BASELINE_FORMAT, scenario: scenario.name, source: plan.source },
+    saved: { baseline_format: BASELINE_FORMAT, scenario: scenario.name, source: maskSource(plan.source, mask) },
     unmet,
   })
   if (plan.rows.length === 0) return summarize()
@@ -103,9 +106,10 @@ export async function benchOwnJobs(
     if (baseline !== undefined)
       comparisons.set(
         sampled.samples,
-        compareRow(baseline, row, { ...sampled, origin, earlierSamples }, { flags, plan, io }),
+        mask.data(compareRow(baseline, row, { ...sampled, origin, earlierSamples }, { flags, plan, io })),
       )
-    rows.push(...measured)
+    const saved = flags.json === true ? await saveSource(file, { source: plan.source, flags: row.flags }, mask) : null
+    rows.push(...measured.map((one) => ({ ...one, flags: saved?.flags ?? mask.flags(row.flags) })))
     unmet = findUnmetByAny([unmet, listUnmetLive(report)])
     if (flags.check !== true) findings.push(...listRemarks(report))
     onRows(summarize)

@@ -12,6 +12,7 @@ import { PROGRAM_CLIENT, PROGRAM_FORMAT } from '../../baselines/program-format.t
 import type { Io } from '../../terminal/io.ts'
 import { findOrigin } from '../../terminal/origin.ts'
 import { startProgressLine } from '../../terminal/output.ts'
+import { maskProgram, type ProgramMask } from '../../user-command/mask-program.ts'
 import { describeCluster, labelLag, type ClusterFacts } from './measure-row.ts'
 import type { BenchDeps, BenchFlags, Outcome } from './outcome.ts'
 import { describeSettings, readProgramBaseline } from './program/compare-runs.ts'
@@ -23,13 +24,15 @@ import {
   summarizeRuns,
   type CountedJob,
 } from './program/job-figures.ts'
-import { createProgramMask, type ProgramMask } from './program/mask-program.ts'
 import { hasLag, planClusters, readsOnStandbys, type ClusterRow } from './program/plan-clusters.ts'
 import type { ProgramFlags } from './program/program-options.ts'
 import { withRunner, type Job } from './program/run-jobs.ts'
+import { formatOutput, writeBenchCommand } from './program/show-program.ts'
 import { describeEnding, runInTurns, UnusableProgram } from './program/take-turns.ts'
 import { labelRun } from './row-findings.ts'
 import { summarizeRows, type MeasuredRow } from './summarize-rows.ts'
+
+type Mask = ProgramMask<ProgramFlags>
 
 const NO_FLAGS = { set: [], seed: null, mitigation: null }
 const UNTESTED =
@@ -48,16 +51,16 @@ export async function benchProgram(
   const origin = findOrigin(null, true)
   const behindStatus = dialectOf(reference.served.config).behind.status
   const secrets = { given: reference.served.given, variables: {}, env: io.env, fileTokens: readFileTokens(io.env) }
-  const createMask = (): ProgramMask => createProgramMask(words, flags, secrets)
+  const createMask = (): Mask => maskProgram(words, flags, secrets)
   const runs = new Map<ClusterRow, CountedJob[]>()
   let failure: { readonly where: string; readonly job: Job } | undefined
   let unusable: Finding | undefined
 
-  const measure = (row: ClusterRow, mask: ProgramMask): Measurement => {
+  const measure = (row: ClusterRow, mask: Mask): Measurement => {
     const jobs = runs.get(row) ?? []
     const sample = sampleJobs(jobs)
     const ignored = describeIgnoredErrors(jobs, behindStatus)
-    const remark = ignored === null ? null : mask.maskText(ignored)
+    const remark = ignored === null ? null : mask.text(ignored)
     const isChecked = flags.check === true && (row !== reference || plan.isReferenceAsked)
     const hasMissedLag = hasLag(row) && !jobs.some(({ hasMetLag }) => hasMetLag)
     // If no request has reached a lagging standby, `--check` passes only if the user has chosen the lag. With the
@@ -104,7 +107,7 @@ export async function benchProgram(
           listFindings('ignored-error', 'warning', remark && `${labelRun(row, rows)}: ${remark}`),
         ),
         notApplicable: plan.notApplicable,
-        command: mask.command,
+        command: writeBenchCommand(mask),
         hints: [],
       },
       flags,
@@ -118,8 +121,8 @@ export async function benchProgram(
       ...(failure !== undefined && { output: formatFailure(failure.where, failure.job, mask) }),
     }
   }
-  const formatFailure = (where: string, job: Job, mask: ProgramMask): readonly string[] => {
-    const lines = mask.formatOutput(job.output, textWidth(io.stdout), flags.verbose === true)
+  const formatFailure = (where: string, job: Job, mask: Mask): readonly string[] => {
+    const lines = formatOutput(mask.output(job.output), textWidth(io.stdout), flags.verbose === true)
     const ending = `${where} ${describeEnding(job, flags.timeout)}`
     return lines.length === 0 ? [`${ending}, without output.`] : [`${ending}. Its last output:`, ...lines]
   }
@@ -148,11 +151,11 @@ export async function benchProgram(
       }),
     )
   } catch (error) {
-    if (error instanceof UserError) throw new UserError(createMask().maskText(error.message))
+    if (error instanceof UserError) throw new UserError(createMask().error(error.message))
     if (!(error instanceof UnusableProgram)) throw error
     // The rows are dropped, because their failures could be mistaken for an effect of lag.
     runs.clear()
-    unusable = { code: error.code, severity: 'inconclusive', text: error.message }
+    unusable = { code: error.code, severity: 'inconclusive', text: createMask().text(error.message) }
     failure = error.job.code === 0 ? undefined : { where: 'A run without lag', job: error.job }
   }
   return summarize()

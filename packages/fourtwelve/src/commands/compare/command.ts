@@ -37,6 +37,7 @@ import { sayUnknown } from '../../terminal/say-unknown.ts'
 import { deliverSignals, unlessInterrupted } from '../../terminal/signals.ts'
 import { createLiveRunner, listLiveMitigations } from './live-runner.ts'
 import { createWorkloadPool, isTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
+import { createMask } from '../../masking/mask.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
 import { openRepeats, rememberFiles } from '../../inputs/repeated-file.ts'
 import { checkGiven, listFlags, loadWorkload } from '../../inputs/workload.ts'
@@ -129,6 +130,7 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   const simulate = shareRuns(pool.run)
   const showsClusters = (options.json ?? options.csv) !== undefined || (!isShort && scenario.topology.length > 1)
   const isBrief = isShort && options.verbose !== true
+  const mask = createMask(options)
   const command = workloadWords('compare', file, options, [
     ...(isLive === true ? ['--live'] : []),
     ...(options.runs === undefined ? [] : ['--runs', String(options.runs)]),
@@ -189,7 +191,9 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
   }
   const printWarnings = (): void => fileWarnings.splice(0).forEach((warning) => io.stderr.write(`${warning}\n`))
   try {
-    const report = await unlessInterrupted(signal, measure())
+    const { scenario: _scenario, ...results } = await unlessInterrupted(signal, measure())
+    // The advice is computed from the real scenario, but quotes none of its data.
+    const report = { ...mask.data(results), scenario, settings: mask.flags({ set: settings }).set }
     line.end()
     if (report.results.length === 0) {
       const reasons = report.notApplicable.map(({ mitigation, reason }) => `${mitigation} (${reason})`)
@@ -204,9 +208,11 @@ async function compare(file: string | undefined, options: CompareOptions, io: Io
       // `--report`.
       const { writeReport } = await import('../../page/write-page.ts')
       const { comparisonData } = await import('../../page/comparison-data.ts')
-      const { lag: _, only: _only, ...withoutLag } = options
+      const { lag: _, only: _only, ...withoutLag } = mask.flags(options)
       const again = ['--seed', String(scenario.seed), '--runs', '1', '--lag']
-      writeReport(options.report, io, () => comparisonData(report, workloadWords('compare', file, withoutLag, again)))
+      writeReport(options.report, io, () =>
+        comparisonData(report, workloadWords('compare', file, withoutLag, again), mask),
+      )
     }
     return exitCodeOf(report.result.verdict)
   } finally {

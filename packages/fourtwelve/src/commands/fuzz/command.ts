@@ -8,7 +8,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander'
 import { dialectOption, withDialect, type DialectFlag } from '../../inputs/dialect-option.ts'
 import type { CommandContext } from '../../terminal/command.ts'
 import { STRICT_HELP, type ExitCode } from '../../terminal/exit-codes.ts'
-import { readSeed, readSetting } from '../../inputs/run-options.ts'
+import { readSeed, setOption } from '../../inputs/run-options.ts'
 import { saveOption, shardOption, WHOLE } from '../../shards/options.ts'
 import type { Io } from '../../terminal/io.ts'
 import { jobsOption } from '../../terminal/jobs-option.ts'
@@ -69,7 +69,7 @@ export function addFuzzCommand(program: Command, { io, finish }: CommandContext)
   for (const option of createBoundOptions()) command.addOption(option)
   command
     .option('--mitigation <name>', 'with a file: apply a mitigation that compare prints, such as batch')
-    .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
+    .addOption(setOption())
     .addOption(
       new Option('--for <time>', 'how long to run').argParser(readTime).default(readTime(DEFAULT_TIME), DEFAULT_TIME),
     )

@@ -20,6 +20,7 @@ import {
 } from '@fourtwelve/scenario'
 import { count, shellQuote } from '@fourtwelve/text'
 import { loadMitigation } from '../../inputs/load-mitigation.ts'
+import { createMask } from '../../masking/mask.ts'
 import { digestOf, identifyScenario } from '../../shards/digest.ts'
 import { listFuzzedForms, listWordings } from '../../shards/saved-wordings.ts'
 import { listVersionedDigests } from '../../shards/renamed-presets.ts'
@@ -38,6 +39,7 @@ import { addSeeds, addVerdict } from '../../fuzzing/add-seeds.ts'
 import {
   FILE_RESULT_FORMAT,
   FILE_RESULT_VERSION,
+  listFileCommands,
   type FileFinding,
   type FileResult,
 } from '../../fuzzing/file-result.ts'
@@ -49,6 +51,7 @@ import {
   type FileSeedRun,
   type FileTask,
 } from '../../fuzzing/file-thread.ts'
+import { maskFinding } from '../../fuzzing/mask-finding.ts'
 import { resume } from './resume.ts'
 import { rememberFiles } from '../../inputs/repeated-file.ts'
 import { judgeFile } from './judge-file.ts'
@@ -99,10 +102,11 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
       .flatMap((form) => listWordings(form, path))
       .map((one) => digestOf({ ...one, given: file['given'] }, SALT)),
   }
+  const mask = createMask(options)
   const head = {
     kind: 'fuzz-file',
     version: FILE_RESULT_VERSION,
-    command: `${writeCommand(path, options)}${isWidened && !hasFlag ? '' : ` --lag ${formatRange(bounds.lag)}`}`,
+    command: `${writeCommand(path, mask.flags(options))}${isWidened && !hasFlag ? '' : ` --lag ${formatRange(bounds.lag)}`}`,
     ...(isWidened ? { digest: digestOf(bounds, lagless.digest), earlier_digests: [] } : lagless),
   } as const
   const start: FileResult = {
@@ -132,15 +136,19 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     options.save,
     io,
     start,
-    FILE_RESULT_FORMAT,
+    // Up to format 11, the command has the secrets of `--set`.
+    { ...FILE_RESULT_FORMAT, listCommands: (part) => listFileCommands(part).flatMap((one) => [one, mask.text(one)]) },
     ({ version, digest }) => version < start.version && listEarlierDigests().includes(digest),
   )
   // A part keeps the digests that an earlier release gave it, so that it still merges with the other shards.
   const savedDigests = saved.earlier === null ? [] : listDigests(saved.earlier).filter((one) => one !== start.digest)
   const restart = { ...start, earlier_digests: [...new Set([...head.earlier_digests, ...savedDigests])] }
   let result = resume(saved.earlier, restart, (warning) => say(io.stderr, `warning: ${options.save} ${warning}`))
-  const print = (): ExitCode => printFileResult(result, options, io)
-  if (result.finished) return print()
+  const maskResult = (real: FileResult): FileResult => ({
+    ...mask.data(real),
+    finding: real.finding && maskFinding(real.finding, mask, mitigate, readText),
+  })
+  if (result.finished) return printFileResult(result.version < 12 ? maskResult(result) : result, options, io)
   const task = { file, ownLag, bounds, dropped: hasFlag ? [] : listDroppedLags(bounds, parsed), mutant, mitigation }
   const canRun = findObstacle(scenario, bounds) === null
   if (canRun) warnOfLength(scenario, io)
@@ -170,7 +178,7 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
         start: (plan, onRun) => startFuzzThread({ ...task, ...plan, shrinks: false }, onRun),
         onRun(run, all) {
           result = addSeeds(result, run)
-          saved.update(() => result)
+          saved.update(() => maskResult(result))
           const { seeds_run: done } = result
           if (seeds !== undefined) describeProgress = () => `${progressBar(done / all)} ${done} of ${all} seeds`
           return seeds === undefined && run.seeds_failed + run.unsupported.length > 0 ? 'stop' : 'continue'
@@ -191,8 +199,9 @@ export async function fuzzFile(path: string, options: FileOptions, io: Io): Prom
     clearInterval(ticker)
     line.end()
   }
-  saved.finish(result)
-  return print()
+  const masked = maskResult(result)
+  saved.finish(masked)
+  return printFileResult(masked, options, io)
 }
 
 function warnOfLength({ clients, duration }: Scenario, { stderr }: Io): void {

@@ -44,7 +44,7 @@ Create the command's users, roles and secrets with --setup, or under \`given\` i
     secrets: { secret/data/app: { color: blue } }
 
 What your commands write to ~/.vault-token, to local Terraform state and to the existing files that the configuration of Vault Agent or Proxy names is undone afterwards, and every run starts with these files as --setup left them. A call of Terraform that would change a remote state or an existing resource outside Vault is refused, and so is an Agent whose files cannot be known beforehand. Your commands really run, and so does the command of an Agent's template. See docs/guides/your-files.md.
-The text and all reports show REDACTED in place of anything that looks like a secret in the command and its output.
+The text and all reports show REDACTED in place of --setup, --until, --always, --root-token, the secrets of --set, and anything that looks like a secret in the command and its output.
 
 Exit codes: 0 pass, 1 a trial fails, 2 the client fails without faults, is not repeatable, got no fault, or left out a request or a wait that a trial needs, 4 invalid input, 5 internal error, 130 interrupted.
 `

@@ -5,9 +5,10 @@
 
 import type { GradeReport } from '@fourtwelve/report'
 import { tryJson } from '@fourtwelve/text'
-import { createMask, listSecrets } from '../../user-command/mask-secrets.ts'
-import { listNamedSecrets, listUnnamedSecrets, type SecretSources } from '../../user-command/secret-sources.ts'
-import { joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
+import { REDACTED } from '../../masking/mask.ts'
+import { listSecrets } from '../../user-command/guess-secrets.ts'
+import { maskProgram, type SecretSources } from '../../user-command/mask-program.ts'
+import { writeRepeatCommand, type GradeFlags } from './plan.ts'
 
 /**
  * Matches a double-quoted string. In the text that describes a difference in stored data, only the values are quoted.
@@ -30,7 +31,7 @@ function maskValues(text: string): string {
   const isSecretField = listSecrets({ [field]: 'value' }).length > 0
   return text.replaceAll(VALUE, (literal) => {
     const { length } = literal.replaceAll(/^"|"$/g, '')
-    return length >= (isSecretField ? 1 : SECRET_LENGTH_MIN) ? 'REDACTED' : literal
+    return length >= (isSecretField ? 1 : SECRET_LENGTH_MIN) ? REDACTED : literal
   })
 }
 
@@ -50,33 +51,23 @@ function listWholeValues(shown: string, outputs: readonly string[]): readonly st
   return [start, ...rests.map((rest) => start + (/^\S*/.exec(rest)?.[0] ?? ''))]
 }
 
-/** Masks the message of an error, which can quote the output of the setup. */
-export const maskMessage = (
-  message: string,
-  words: readonly string[],
-  flags: GradeFlags,
-  sources: SecretSources,
-): string => createMask(listRepeatWords(words, flags, ['baseline']), listNamedSecrets(sources)).maskText(message)
-
 export function maskReport(
   report: GradeReport,
   words: readonly string[],
   flags: GradeFlags,
   sources: SecretSources,
 ): GradeReport {
-  const command = listRepeatWords(words, flags, ['baseline'])
-  const named = listNamedSecrets(sources)
-  const { maskWords, maskText } = createMask(command, named)
   const shown = report.trials.flatMap(({ differences }) => differences.flatMap(({ text }) => text.match(QUOTED) ?? []))
   const outputs = report.trials.map(({ output }) => output)
-  const stored = shown.flatMap((literal) => listWholeValues(unquote(literal), outputs)).map((secret) => ({ secret }))
-  const outputMask = createMask(command, [named, listUnnamedSecrets(sources), stored])
+  const stored = shown.flatMap((literal) => listWholeValues(unquote(literal), outputs))
+  const mask = maskProgram(words, flags, sources, stored)
+  const maskText = mask.text
   // The outputs are masked first, so that the mask knows their secrets when it gets a single line of one of them.
-  const maskedOutputs = outputs.map(outputMask.maskText)
+  const maskedOutputs = outputs.map(mask.output)
   return {
     ...report,
     findings: report.findings.map((finding) => ({ ...finding, text: maskText(finding.text) })),
-    command: joinWords(maskWords(words)),
+    command: mask.program,
     warnings: report.warnings.map(maskText),
     trials: report.trials.map((trial, at) => ({
       ...trial,
@@ -90,8 +81,8 @@ export function maskReport(
       requests: trial.requests.map((one) => ({ ...one, path: maskText(one.path), error: maskText(one.error) })),
       output: maskedOutputs[at] ?? '',
       // A word that was cut off may be the beginning of a secret, which the mask would not recognize.
-      error_line: trial.error_line === null ? null : outputMask.maskText(trial.error_line.replace(/\S*…$/, '…')),
-      repeat: joinWords(maskWords(listRepeatWords(words, flags, trial.repeated_trials))),
+      error_line: trial.error_line === null ? null : mask.output(trial.error_line.replace(/\S*…$/, '…')),
+      repeat: writeRepeatCommand(mask.program, mask.flags, trial.repeated_trials),
     })),
   }
 }

@@ -72,11 +72,8 @@ export async function planGrade(flags: GradeFlags, io: Io): Promise<ServePlan> {
 
 export const joinWords = (words: readonly string[]): string => words.map(shellQuote).join(' ')
 
-export function listRepeatWords(
-  words: readonly string[],
-  flags: GradeFlags,
-  trials: readonly TrialName[],
-): readonly string[] {
+/** `program` is the user's command as one line for a shell. */
+export function writeRepeatCommand(program: string, flags: GradeFlags, trials: readonly TrialName[]): string {
   const { dialect, config, standbys, clusters, rootToken, failover, client, timeout, set = [], tls } = flags
   const time = timeout === undefined ? undefined : formatDuration(milliseconds(timeout))
   const valued = Object.entries({
@@ -106,5 +103,5 @@ export function listRepeatWords(
     ...(flags.allowOutsideSystems === true ? ['--allow-outside-systems'] : []),
     ...(flags.allowRemoteState === true ? ['--allow-remote-state'] : []),
   ]
-  return ['npx', 'fourtwelve', 'grade', '--only', trials.join(','), ...options, '--', ...words]
+  return `${joinWords(['npx', 'fourtwelve', 'grade', '--only', trials.join(','), ...options])} -- ${program}`
 }

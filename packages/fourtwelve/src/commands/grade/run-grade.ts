@@ -21,10 +21,11 @@ import { EXIT, exitCodeOf, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
 import { progressBar, startProgressLine, textStyle } from '../../terminal/output.ts'
 import { say } from '../../terminal/say.ts'
+import { maskProgram } from '../../user-command/mask-program.ts'
 import { TIMEOUT_MS_DEFAULT } from '../../user-command/options.ts'
 import type { WithServer } from './grade-server.ts'
-import { dropUnshownOutput, maskMessage, maskReport } from './mask-report.ts'
-import { POSITIONS_DEFAULT, joinWords, listRepeatWords, type GradeFlags } from './plan.ts'
+import { dropUnshownOutput, maskReport } from './mask-report.ts'
+import { POSITIONS_DEFAULT, joinWords, writeRepeatCommand, type GradeFlags } from './plan.ts'
 
 type Words = readonly [file: string, ...rest: string[]]
 
@@ -41,8 +42,8 @@ export async function runGrade(
   const secrets = { given: plan.served.given, variables, env: io.env, fileTokens: readFileTokens(io.env) }
   const grades = await gradeOnCluster(words, flags, plan, withServer, protection, io, onSetup)
     .catch((error: unknown) => {
-      const isOfSetup = error instanceof UserError && error.message.startsWith('--setup ')
-      throw isOfSetup ? new UserError(maskMessage(error.message, words, flags, secrets)) : error
+      const quotesOutput = error instanceof UserError && /^--(?:setup|until|always) /.test(error.message)
+      throw quotesOutput ? new UserError(maskProgram(words, flags, secrets).error(error.message)) : error
     })
     .finally(endSpareThreads)
   if (grades === null) return EXIT.interrupted
@@ -111,7 +112,7 @@ async function gradeOnCluster(
       isStrict: flags.strict === true,
       timeoutMs: flags.timeout ?? TIMEOUT_MS_DEFAULT,
       client: flags.client ?? null,
-      repeat: (trials) => joinWords(listRepeatWords(words, flags, trials)),
+      repeat: (trials) => writeRepeatCommand(joinWords(words), flags, trials),
       onTrial(trial, done, all) {
         // Ending the line resets its throttle. Otherwise, a trial that begins soon after another would never be shown.
         progress.end()

@@ -32,6 +32,8 @@ import { GivenError, InstantLoopError, runWorkload } from '@fourtwelve/scenario/
 import type { Scenario, Setting, Warn } from '@fourtwelve/scenario'
 import { count, shellQuote, textWidth, UserError, wrapLines } from '@fourtwelve/text'
 import { decideResult, type Finding } from '@fourtwelve/checker'
+import { maskRun } from '../../masking/mask-run.ts'
+import { createMask, type Mask } from '../../masking/mask.ts'
 import { BASELINE_FORMAT, escapeNonAscii } from '../../baselines/source.ts'
 import { listBaselineFlags } from '../../inputs/baseline.ts'
 import { loadRun } from '../../inputs/load-run.ts'
@@ -68,7 +70,7 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
   const mitigation = options.mitigation === undefined ? null : readMitigation(options.mitigation)
   const sources: LoadedFile[] = []
   for (const file of files) {
-    const source = await inFile(file, io, () => loadFile(file, mitigation, options, io))
+    const source = await inFile(file, options, io, () => loadFile(file, mitigation, options, io))
     if (source !== null) sources.push(source)
   }
   if (sources.length < files.length) return EXIT.badInput
@@ -85,7 +87,7 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     const checked: CheckedFile[] = []
     for (const [at, source] of sources.entries()) {
       const context = { options, connection: opened, signal: interruption.signal, compare: comparisons[at] }
-      const one = await inFile(source.file, io, () => prepareFile(source, context, io))
+      const one = await inFile(source.file, options, io, () => prepareFile(source, context, io))
       if (one === null) return EXIT.badInput
       checked.push(one)
     }
@@ -93,7 +95,7 @@ export async function runAgainst(files: readonly string[], options: RunOptions, 
     lacksConsent = options.yes !== true
     if (lacksConsent) await requireConsent(io)
     lacksConsent = false
-    return await performAll(checked, interruption, io, (result, file, at, seconds) => {
+    return await performAll(checked, interruption, createMask(options), io, (result, file, at, seconds) => {
       if (suites.size > 0 && options.json !== true) io.stdout.write('\n')
       printResult(result, file, files.length > 1, options, io)
       suites.set(at, createSuite(result, seconds))
@@ -115,30 +117,37 @@ function printResult(
   result: AgainstResult,
   { simulated, run, command }: CheckedFile,
   hasOtherFiles: boolean,
-  { json, markdown, verbose }: RunOptions,
+  options: RunOptions,
   { stdout, stderr, env }: Io,
 ): void {
+  const { json, markdown, verbose } = options
+  const mask = createMask(options)
   if (json === true)
     return stdout.write(`${escapeNonAscii(JSON.stringify({ ...result, baseline_format: BASELINE_FORMAT }))}\n`)
   if (markdown !== true) {
-    const details = { isVerbose: verbose === true, wrongJobs: run.listWrongJobs() }
-    return stdout.write(writeResultText(result, simulated, textStyle(stdout, env), details))
+    const details = { isVerbose: verbose === true, wrongJobs: mask.data(run.listWrongJobs()) }
+    return stdout.write(writeResultText(result, maskRun(simulated, mask), textStyle(stdout, env), details))
   }
   const heading = hasOtherFiles ? `${result.scenario} (${result.file})` : result.scenario
-  stdout.write(writeResultMarkdown(result, heading, command))
+  stdout.write(writeResultMarkdown(result, heading, mask.text(command)))
   // If the Markdown is redirected to a file, the verdict also goes to standard error, so that a CI log shows it.
   if (!stdout.isTerminal)
     stderr.write(`${formatResult(result, result.reason, textStyle(stderr, env)).verdict.join('\n')}\n`)
 }
 
 /** Runs `act`. If that throws an error about the user's input, prints it with the file's name and returns null. */
-async function inFile<Result>(file: string, io: Io, act: () => Result | Promise<Result>): Promise<Result | null> {
+async function inFile<Result>(
+  file: string,
+  options: RunOptions,
+  io: Io,
+  act: () => Result | Promise<Result>,
+): Promise<Result | null> {
   try {
     return await act()
   } catch (error) {
     if (!(error instanceof UserError || error instanceof GivenError)) throw error
     const text = error instanceof GivenError ? error.message : `${file}: ${error.message}`
-    io.stderr.write(`${wrapLines(text, textWidth(io.stderr))}\n`)
+    io.stderr.write(`${wrapLines(createMask(options).text(text), textWidth(io.stderr))}\n`)
     return null
   }
 }
@@ -252,6 +261,7 @@ async function requireConsent({ ask }: Io): Promise<void> {
 async function performAll(
   files: readonly CheckedFile[],
   interruption: AbortController,
+  mask: Mask,
   io: Io,
   deliver: (result: AgainstResult, file: CheckedFile, at: number, seconds: number) => ExitCode,
 ): Promise<ExitCode> {
@@ -273,12 +283,12 @@ async function performAll(
         line.update(() => describeProgress(progress))
       })
       line.end()
-      codes.push(result === null ? EXIT.interrupted : deliver(result, file, at, (io.now() - began) / 1000))
+      codes.push(result === null ? EXIT.interrupted : deliver(mask.data(result), file, at, (io.now() - began) / 1000))
     } catch (error) {
       if (!(error instanceof UserError || error instanceof GivenError)) throw error
       line.end()
       const removed = run.describeRemains() === null ? '\nAll that the run created is removed.' : ''
-      io.stderr.write(`${wrapLines(`fourtwelve: ${error.message}${removed}`, textWidth(io.stderr))}\n`)
+      io.stderr.write(`${wrapLines(`fourtwelve: ${mask.text(error.message)}${removed}`, textWidth(io.stderr))}\n`)
       codes.push(EXIT.badInput)
     } finally {
       line.end()

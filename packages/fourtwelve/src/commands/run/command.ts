@@ -11,6 +11,7 @@ import { dialectOption, withDialect, type DialectFlag } from '../../inputs/diale
 import type { CommandContext } from '../../terminal/command.ts'
 import { textStyle } from '../../terminal/output.ts'
 import { loadMitigation } from '../../inputs/load-mitigation.ts'
+import { createMask } from '../../masking/mask.ts'
 import { refuseVaultFile } from '../../inputs/mistaken-file.ts'
 import { exitCodeOfResult, STRICT_HELP, worstExitCode, type ExitCode } from '../../terminal/exit-codes.ts'
 import type { Io } from '../../terminal/io.ts'
@@ -24,7 +25,7 @@ import {
   readAddresses,
   readRate,
   readSeed,
-  readSetting,
+  setOption,
   type RunOptions,
 } from '../../inputs/run-options.ts'
 import { rememberFiles } from '../../inputs/repeated-file.ts'
@@ -66,7 +67,7 @@ export function addRunCommand(program: Command, { io, finish }: CommandContext):
     .option('--seed <n>', 'use this seed instead of the one in the file', readSeed)
     .option('--standbys <n>', 'number of standbys that serve reads')
     .addOption(dialectOption())
-    .option('--set <path=value>', 'override a value in the file (repeatable)', readSetting)
+    .addOption(setOption())
     .option('--live', 'run on a live cluster in real time, over HTTP')
     .option(
       '--against <address,...>',
@@ -122,12 +123,13 @@ async function run(files: readonly string[], options: RunOptions, io: Io): Promi
   const compare = await startComparing(loaded, options, readText)
   const history = options.history === undefined ? null : openHistory(options.history, io.results)
   const runs: RunFileResult[] = []
+  const mask = createMask(options)
   const isList = (files.length > 1 || options.steps === true) && options.verbose !== true && options.markdown !== true
   const labels = isList ? listLabels(files) : []
   for (const [at, one] of loaded.entries()) {
     if (at > 0 && (!isList || options.steps === true) && options.json !== true) io.stdout.write('\n')
     const names = { label: labels[at] ?? null, heading: findHeading(one, loaded) }
-    runs.push(await runFile(one, { io, readText, options, mitigate, history, compare, ...names }))
+    runs.push(await runFile(one, { io, readText, options, mitigate, history, compare, mask, ...names }))
   }
   const errors = runs.flatMap((one) => (one.kind === 'not-run' ? one.code : []))
   // The history is not completed after an error, because it would lack a run. An earlier file at its path then remains.

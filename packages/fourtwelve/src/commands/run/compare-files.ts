@@ -30,7 +30,7 @@ export async function startComparing(
     if ('location' in partner) return loadFileSide(partner, flags, origin, readText)
     const [run] = partner.runs
     if (run === undefined) throw new Error('a result of `run` has one run')
-    return loadSavedSide(partner, run)
+    return loadSavedSide(partner, run, options.set)
   }
   return async (file, report, origin, io) => {
     const partner = partners[files.indexOf(file)]

@@ -20,9 +20,12 @@ import type { HistoryWriter } from '@fourtwelve/files/history'
 import { basename } from 'node:path'
 import { EXIT, NOT_DETERMINISTIC, type ExitCode } from '../../terminal/exit-codes.ts'
 import { internalError } from '../../terminal/errors.ts'
+import { saveSource } from '../../baselines/masked-source.ts'
 import { BASELINE_FORMAT, escapeNonAscii, listClientSamples, pickFlags } from '../../baselines/source.ts'
 import { listBaselineFlags } from '../../inputs/baseline.ts'
 import type { Mitigate } from '../../inputs/load-mitigation.ts'
+import { maskRecord, maskRun } from '../../masking/mask-run.ts'
+import type { Mask } from '../../masking/mask.ts'
 import type { LoadedFile, ValidFile } from './load-file.ts'
 import { findOrigin } from '../../terminal/origin.ts'
 import type { CompareFile } from './compare-files.ts'
@@ -58,22 +61,23 @@ export interface RunDeps {
   readonly mitigate: Mitigate
   readonly history: HistoryWriter | null
   readonly compare: CompareFile
+  readonly mask: Mask
   /** Identifies the file in a list of several. Null: print the whole report. */
   readonly label: string | null
   readonly heading: string
 }
 
 export async function runFile(loaded: LoadedFile, deps: RunDeps): Promise<RunFileResult> {
-  const { io, options, readText } = deps
+  const { io, options, readText, mask } = deps
   const { file } = loaded
-  if ('problem' in loaded) return notRun(file, EXIT.badInput, loaded.problem, io)
+  if ('problem' in loaded) return notRun(file, EXIT.badInput, loaded.problem, deps)
   const began = io.now()
   const findings = [...loaded.findings]
   const warn: Warn = (_, finding) => void findings.push(finding)
   const source = { file, options, readText, mitigate: deps.mitigate }
   const { seed } = loaded.scenario
   const repro = [
-    writeRunCommand(source, { set: options.set, seed }, options.live),
+    writeRunCommand(source, { set: mask.flags(options).set, seed }, options.live),
     ...listBaselineFlags(options),
     ...(options.twice === true ? ['--twice'] : []),
   ].join(' ')
@@ -105,8 +109,8 @@ export async function runFile(loaded: LoadedFile, deps: RunDeps): Promise<RunFil
       ]
       return { ...once, report: judgeRun({ ...repeated, baseline: compared?.comparison }, more, options.strict) }
     })
-    const { report } = first
-    print(first, { ...loaded, repro, origin }, deps)
+    const report = maskRun(first.report, mask)
+    await print({ report, wrongJobs: mask.data(first.wrongJobs) }, { ...loaded, repro, origin }, deps)
     if (options.updateExpected === true) await updateExpected(file, first, io)
     const { recording } = first
     if (recording !== null) {
@@ -118,6 +122,7 @@ export async function runFile(loaded: LoadedFile, deps: RunDeps): Promise<RunFil
           recording,
           command: repro,
           isChanged: isChanged(options),
+          mask,
         }),
       )
     }
@@ -125,14 +130,15 @@ export async function runFile(loaded: LoadedFile, deps: RunDeps): Promise<RunFil
     return { kind: 'run', report, repro, seconds }
   } catch (error) {
     if (error instanceof InterruptedError) throw error
-    if (error instanceof GivenError) return notRun(file, EXIT.badInput, error.message, io)
-    if (error instanceof UserError) return notRun(file, EXIT.badInput, `${file}: ${error.message}`, io)
-    return notRun(file, EXIT.internalError, internalError(error, repro, io.env), io)
+    if (error instanceof GivenError) return notRun(file, EXIT.badInput, error.message, deps)
+    if (error instanceof UserError) return notRun(file, EXIT.badInput, `${file}: ${error.message}`, deps)
+    return notRun(file, EXIT.internalError, internalError(error, repro, io.env), deps)
   }
 }
 
-function notRun(file: string, code: ExitCode, why: string, { stderr }: Io): RunFileResult {
-  stderr.write(`${why}\n`)
+function notRun(file: string, code: ExitCode, problem: string, { io, mask }: RunDeps): RunFileResult {
+  const why = mask.text(problem)
+  io.stderr.write(`${why}\n`)
   return { kind: 'not-run', file, why, code }
 }
 
@@ -152,16 +158,20 @@ async function runOnce(
   given: { readonly warn: Warn; readonly onProgress: OnProgress },
   deps: RunDeps,
 ): Promise<OneRun> {
-  const { io, options, history } = deps
+  const { io, options, history, mask } = deps
   const listeners: { observe(record: HistoryRecord): void; end(fingerprint: string | null): void }[] = []
   const digests = startLineDigests()
   if (options.twice === true) listeners.push({ observe: digests.observe, end: () => undefined })
   if (history !== null) {
-    listeners.push({ observe: (record) => history.write(record), end: () => undefined })
+    listeners.push({ observe: (record) => history.write(maskRecord(record, mask)), end: () => undefined })
   }
   if (options.trace === true) {
     const output = options.json === true ? io.stderr : io.stdout
-    listeners.push(startTranscript((line) => output.write(`${line}\n`), Number.POSITIVE_INFINITY))
+    const transcript = startTranscript((line) => output.write(`${line}\n`), Number.POSITIVE_INFINITY)
+    listeners.push({
+      observe: (record) => transcript.observe(maskRecord(record, mask)),
+      end: (fingerprint) => transcript.end(fingerprint),
+    })
   }
   const recorder = options.report === undefined ? null : createRecorder()
   if (recorder !== null) listeners.push({ observe: recorder.observe, end: () => undefined })
@@ -230,11 +240,11 @@ async function updateExpected(file: string, { report, transcript }: OneRun, io: 
 const isChanged = ({ set, mitigation, mutant }: RunOptions): boolean =>
   set.length > 0 || mitigation !== undefined || mutant !== undefined
 
-function print(
-  { report, wrongJobs }: OneRun,
+async function print(
+  { report, wrongJobs }: Pick<OneRun, 'report' | 'wrongJobs'>,
   { file, source, repro, origin }: ValidFile & { readonly repro: string; readonly origin: Origin },
-  { io, options, label, heading }: RunDeps,
-): void {
+  { io, options, label, heading, mask }: RunDeps,
+): Promise<void> {
   const { stdout, env } = io
   if (options.json === true) {
     printWarnings(report.result, io)
@@ -242,13 +252,12 @@ function print(
     const saved = report.scenario.clients.length > 0 && {
       baseline_format: BASELINE_FORMAT,
       client_samples: listClientSamples(samples),
-      source,
-      flags: pickFlags(options),
+      ...(await saveSource(file, { source, flags: pickFlags(options) }, mask)),
     }
     const more = { file, ...origin, sample: samples.get(null), baseline: report.baseline, ...saved }
     return stdout.write(`${escapeNonAscii(runJsonLine(report, repro, more))}\n`)
   }
-  const { set, mitigation } = options
+  const { set, mitigation } = mask.flags(options)
   if (options.markdown === true) return stdout.write(runMarkdown(report, { heading, origin, repro, mitigation }))
   const text = {
     style: textStyle(stdout, env),

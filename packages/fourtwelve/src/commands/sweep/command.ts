@@ -16,6 +16,7 @@ import { count, UserError } from '@fourtwelve/text'
 import { Option, type Command } from 'commander'
 import type { CommandContext } from '../../terminal/command.ts'
 import { addWorkloadOptions, workloadWords, type ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
+import { createMask } from '../../masking/mask.ts'
 import { createWorkloadPool, isSearchTooShortForThreads, runInThisThread } from '../../runners/pool.ts'
 import { checkGiven, listFlags, loadWorkload } from '../../inputs/workload.ts'
 import type { ExitCode } from '../../terminal/exit-codes.ts'
@@ -32,7 +33,7 @@ import { identifyWorkload, SWEEP_SALT } from './identify-workload.ts'
 import { continueHead, isSameWorkInFormats1To4 } from './upgrade-sweep-part.ts'
 import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
 import { hasKeptLinks, isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
-import { sweepRuns } from '../../curves/sweep-runs.ts'
+import { NO_RUNS, sweepRuns } from '../../curves/sweep-runs.ts'
 import { applyCoordinates, readAxis } from '../../inputs/over-option.ts'
 import { chooseMitigations } from './choose-mitigations.ts'
 import { checkPathSweep, openJudgedFile } from './judged-file.ts'
@@ -122,11 +123,12 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
       load({ ...origin, [name]: end }, warnOfWorkload)
 
   const { applicable, leftOut } = chooseMitigations(loaded, options.only, judged !== null)
-  const { identity, work, replacesLinks } = identifyWorkload(loaded, optionsAt(origin), readText)
+  const mask = createMask(options)
+  const { identity, work, replacesLinks } = identifyWorkload(loaded, optionsAt(origin), readText, mask)
   const fresh: SweepHead = {
     kind: 'sweep',
     version: 15,
-    command: workloadWords('sweep', file, options, [
+    command: workloadWords('sweep', file, mask.flags(options), [
       ...over.flatMap((one) => ['--over', formatAxis(one)]),
       ...(over.some(({ name }) => name === 'seed') ? [] : ['--seed', String(scenario.seed)]),
     ]),
@@ -150,9 +152,11 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     save,
     io,
     fresh,
-    SWEEP_FORMAT,
+    // Up to format 14, the command has the secrets of `--set`.
+    { ...SWEEP_FORMAT, listCommands: ({ command }) => [command, mask.text(command)] },
     (earlier) =>
-      listVersionedDigests(identity, SWEEP_SALT).includes(earlier.digest) || isSameWorkInFormats1To4(earlier, work),
+      earlier.version < 15 &&
+      (listVersionedDigests(identity, SWEEP_SALT).includes(earlier.digest) || isSameWorkInFormats1To4(earlier, work)),
   )
   if (replacesLinks && hasKeptLinks(saved.earlier?.points ?? []))
     throw new UserError(
@@ -204,7 +208,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
         known: [...points],
         onPoint(point, { points: done, finishedCurves }) {
           points.push(point)
-          saved.update(() => sweepJson(head, points))
+          saved.update(() => mask.data(sweepJson(head, points)))
           line.show('sweeping', () => progressText(done, finishedCurves, mine.length))
         },
       }),
@@ -219,12 +223,13 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     const flags = { ...optionsAt(at), only: applicable.filter(({ name }) => name === mitigation) }
     return workloadWords('compare', file, flags, ['--seed', String(scenario.seed), '--runs', '1'])
   }
-  const runs = sweepRuns(finished.points, {
+  const sweptWorkload = {
     coordinatesOf: visited.coordinatesOf,
-    scenarioAt: (at) => scenarioAt({ ...origin, ...at }),
+    scenarioAt: (at: Coordinates) => scenarioAt({ ...origin, ...at }),
     commandAt,
-  })
-  const part: SweepPart = shard === null ? finished : { ...finished, runs }
+  }
+  const runs = (shard ?? options.report) === undefined ? NO_RUNS : sweepRuns(finished.points, sweptWorkload, mask)
+  const part: SweepPart = { ...mask.data(finished), ...(shard !== null && { runs }) }
   saved.finish(part)
   return printSweep(part, runs, options, io, [...fileWarnings])
 }

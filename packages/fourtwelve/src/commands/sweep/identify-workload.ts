@@ -5,6 +5,7 @@ import { readScenarioValue, setsLag, type ReadText, type Setting } from '@fourtw
 import { UserError } from '@fourtwelve/text'
 import { readScenario } from '../../inputs/shipped-scenarios.ts'
 import { listFlags, loadWorkload, type WorkloadOptions } from '../../inputs/workload.ts'
+import type { Mask } from '../../masking/mask.ts'
 import { identifyScenario } from '../../shards/digest.ts'
 import type { Work } from './upgrade-sweep-part.ts'
 
@@ -19,13 +20,15 @@ interface Identified {
   readonly replacesLinks: boolean
 }
 
-/** `work` is the workload that `options` give. A built-in workload is determined by the command alone. */
-export function identifyWorkload(work: Work, options: WorkloadOptions, readText: ReadText): Identified {
+/** `work` is the workload that `options` give. The command determines a built-in workload, unless it is masked. */
+export function identifyWorkload(work: Work, options: WorkloadOptions, readText: ReadText, mask: Mask): Identified {
   const { name, written, scenario } = work
   const { set = [], lag } = options
   // Unlike `--lag`, `--set lag=` did not reach the links between clusters.
   const reachesClusters = lag === undefined && setsLag(set) && scenario.topology.length > 1
-  if (written === null) return { identity: { name }, work, replacesLinks: reachesClusters }
+  const secrets = set.filter((setting) => mask.flags({ set: [setting] }).set[0] !== setting)
+  if (written === null)
+    return { identity: { name, ...(secrets.length > 0 && { secrets }) }, work, replacesLinks: reachesClusters }
   const file = readScenario(name, readText)
   if ('error' in file) throw new UserError(`${name}: ${file.error}`)
   const read = (settings: readonly Setting[]): JsonObject => readScenarioValue(file.text, settings)

@@ -55,6 +55,12 @@ test.each<[string, Files, Files, string[]]>([
     [PASS, FAIL],
   ],
   ['a moved file', { 'x/a.yaml': FAST }, { 'y/a.yaml': SLOW }, [FAIL]],
+  [
+    'a moved file beside a large JSON file with many clients',
+    { 'x/a.yaml': FAST, 'data.json': `[${'{"clients":1},'.repeat(200_000)}0]` },
+    { 'y/a.yaml': SLOW },
+    [FAIL],
+  ],
   ['a renamed file', { 'a.yaml': FAST, 'b.yaml': FAST }, { 'a.yaml': FAST, 'c.yaml': SLOW }, [PASS, UNKNOWN]],
   ['two files that match one', { 'x/a.yaml': FAST }, { 'y/a.yaml': FAST, 'z/a.yaml': SLOW }, [UNKNOWN, UNKNOWN]],
   ['a new file', { 'x/a.yaml': FAST }, { 'x/a.yaml': FAST, 'y/a.yaml': SLOW, 's.yaml': STEPS }, [PASS, PASS, PASS]],
@@ -106,7 +112,7 @@ test.each([
   ['has blank lines', (rows) => joinRows(rows).replaceAll('\n', '\r\n\r\n'), 0, 'No figure is worse'],
   ['has no samples', changeFirst(() => ({ version: undefined, sample: undefined })), 2, 'an older release'],
   ['no longer parses', changeFirst(({ source }) => ({ source: { ...source, text: 'colour: 1' } })), 2, 'a.yaml:1:1'],
-  ['is from a newer release', changeFirst(() => ({ baseline_format: 3 })), 4, 'a newer release'],
+  ['is from a newer release', changeFirst(() => ({ baseline_format: 4 })), 4, 'a newer release'],
   ['is damaged', changeFirst(() => ({ sample: {} })), 4, '`sample.valid` is missing'],
   ['was saved twice', (rows) => joinRows([...rows, rows[0]]), 4, 'two results for a.yaml'],
   [

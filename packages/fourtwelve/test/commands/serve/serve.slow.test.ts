@@ -62,7 +62,7 @@ describe('fourtwelve serve', () => {
     const { code, err } = await command(['serve', '--port', '0', '--standbys', '0', '--set', given])
     expect([code, err]).toEqual([
       0,
-      `fourtwelve: --set ${given}: given.requests.0: warning for PUT secret/data/app: Endpoint ignored these unrecognized parameters: [colour]\n`,
+      `fourtwelve: --set given.requests=[{"put":"secret/data/app","body":{"data":{},"colour":"REDACTED-1"}}]: given.requests.0: warning for PUT secret/data/app: Endpoint ignored these unrecognized parameters: [colour]\n`,
     ])
   })
 

@@ -54,6 +54,8 @@ export interface ComparisonData {
    * The scenarios of a sweep's points. The list is empty if `merge` read a result without `--shard`, which has none.
    */
   readonly scenarios: readonly Scenario[]
+  /** This is true if the page has no scenario, because that needs the secrets of `--set`. */
+  readonly needsValues?: true
 }
 
 export interface ComparedAgain {

@@ -15,6 +15,7 @@ import { KnownClients, OtherRows, Progress, TableLegend } from './comparison-par
 import type { ComparisonState } from './comparison-store.ts'
 import { groupOf, writeCommand, type ComparisonData } from './comparison-data.ts'
 import { ComparisonTable } from './comparison-table.tsx'
+import { NEEDS_VALUES } from '../frame/needs-values.ts'
 import { Jump } from '../frame/jump.tsx'
 import { OpenedRunView } from './opened-run-view.tsx'
 import type { OpenedRun } from './opened-run.ts'
@@ -108,7 +109,7 @@ function Answers({ texts, costs }: NonNullable<ComparisonData['answers']>): JSX.
 
 /** The hidden one of the two texts still takes up space, so that the table does not move during a drag. */
 function Explanation({ state }: { readonly state: ComparisonState }): JSX.Element {
-  const { range, lag, again, scenarios, keptLags, answers } = state.data
+  const { range, lag, again, scenarios, keptLags, answers, needsValues = false } = state.data
   const isAsCompared = state.isAsCompared.value
   return (
     <div class="explanation either">
@@ -117,7 +118,8 @@ function Explanation({ state }: { readonly state: ComparisonState }): JSX.Elemen
         {again === null ? '' : 'Drag the underlined lag to see the same jobs at another one.'}
         {range === null ? '' : ` The figures${answers ? ' of each curve' : ''} are the worst in the range.`}
         {scenarios.length === 0 ? '' : ' Click a curve to see the run at that point.'}
-        {lag !== null && again === null ? ' To change the lag here, compare without --live.' : ''}
+        {lag !== null && again === null && !needsValues ? ' To change the lag here, compare without --live.' : ''}
+        {needsValues ? ` ${NEEDS_VALUES}` : ''}
       </p>
       {lag === null || again === null ? null : (
         <p class={isAsCompared ? 'invisible' : ''}>

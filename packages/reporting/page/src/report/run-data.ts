@@ -33,12 +33,14 @@ export interface RunData {
   readonly remarks?: readonly string[]
   /** The scenario, or null if the page cannot simulate the run again, as with a live run or a history file. */
   readonly scenario: Scenario | null
+  /** This is true if `scenario` is null because it needs the secrets of `--set`. */
+  readonly needsValues?: true
   /** The mitigation of the original run. One that the user selects on the page replaces it. */
   readonly mitigation?: string
   /** The median lag of the slowest standby in milliseconds. Null if it is not known. */
   readonly lag: number | null
-  /** `liveLag` is the stated lag of a live run, whose `scenario` is null. */
-  readonly liveLag?: Scenario['lag']
+  /** `statedLag` is the lag in the file of a run whose `scenario` is null. */
+  readonly statedLag?: Scenario['lag']
   readonly zones: ZoneKinds
   /** Whether the scenario has clients, to which the page can apply mitigations. */
   readonly hasClients: boolean
@@ -52,8 +54,8 @@ export interface RunData {
   readonly command: string | null
 }
 
-export const findStatedLag = ({ scenario, liveLag }: RunData): Scenario['lag'] | undefined =>
-  scenario === null ? liveLag : getStatedLag(scenario)
+export const findStatedLag = ({ scenario, statedLag }: RunData): Scenario['lag'] | undefined =>
+  scenario === null ? statedLag : getStatedLag(scenario)
 
 export const isLagUneven = (data: RunData): boolean => (findStatedLag(data)?.links.length ?? 0) > 0
 

@@ -22,6 +22,7 @@ import { Jump } from '../frame/jump.tsx'
 import { lastingFaults } from './lasting-faults.ts'
 import { Requests } from './requests.tsx'
 import { clientJobs, isLagUneven } from './run-data.ts'
+import { NEEDS_VALUES } from '../frame/needs-values.ts'
 import { Handles, RunSentence } from './run-sentence.tsx'
 import { selectRunJob, showViolation, type RunState } from './run-store.ts'
 import { WhatIfList } from './what-if.tsx'
@@ -81,6 +82,7 @@ export function RunDetails({ state }: RunReportProps): JSX.Element {
           ) : null}
           {remarks.length > 0 && state.isAsItRan.value ? <p class="explanation">{remarks.join(' ')}</p> : null}
           {setup !== undefined && state.isAsItRan.value ? <p class="explanation">{setup}</p> : null}
+          {state.data.needsValues === true ? <p class="explanation">{NEEDS_VALUES}</p> : null}
           <Handles state={state} />
           {tests.length === 0 ? null : <p class="explanation">{tests.join(' ')}</p>}
           {state.error.value === null ? null : (

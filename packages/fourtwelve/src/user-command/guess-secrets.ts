@@ -1,7 +1,7 @@
-/** Hides what looks like a secret in a command and in its output (docs/guides/grade.md#secrets-in-reports). */
+/** Hides what looks like a secret in the user's program and in its output (docs/guides/grade.md#secrets-in-reports). */
 
-/** The replacement for a secret. It has no characters that are special in a shell or in Markdown. */
-const MASK = 'REDACTED'
+import { isPlaceholder, REDACTED } from '../masking/mask.ts'
+import { listSpellings } from '../masking/spellings.ts'
 
 /**
  * A pattern for the names of fields and flags that hold a secret. Only the end of a name counts, so `--token-file` and
@@ -69,13 +69,14 @@ const SECRETS: readonly RegExp[] = [
  * secret itself.
  */
 const IS_VARIABLE = /^\$\{?[A-Z_][A-Z\d_]*\}?$/
-const IS_SCRIPT_FLAG = /^(?:-[a-z]*[ce]|--setup|--until|--always)$/
+const IS_SCRIPT_FLAG = /^-[a-z]*[ce]$/
 /**
  * The minimum length of a known secret that texts are searched for. A shorter one may be an ordinary word or number.
  */
 const SEARCHED_LENGTH_MIN = 6
+const isSearched = ({ length }: string): boolean => length >= SEARCHED_LENGTH_MIN
 
-export interface Mask {
+interface Guesser {
   readonly maskWords: (words: readonly string[]) => readonly string[]
   readonly maskText: (text: string) => string
 }
@@ -84,55 +85,35 @@ export interface Mask {
  * Creates functions that mask secrets. They remember the secrets in `command` and `given`, and those that they find
  * later, in order to mask them also where no name precedes them.
  */
-export function createMask(command: readonly string[], given: unknown): Mask {
-  const known = new Set(listSecrets(given))
+export function createGuesser(command: readonly string[], given: readonly string[]): Guesser {
+  const known = new Set(given)
   const hide = (value: string): string => {
     const quote = /^(\\?["']).*\1$/s.exec(value)?.[1] ?? ''
     const secret = value.slice(quote.length, value.length - quote.length)
-    if (IS_VARIABLE.test(secret)) return value
+    if (IS_VARIABLE.test(secret) || isPlaceholder(secret)) return value
     known.add(secret)
-    return quote + MASK + quote
+    return quote + REDACTED + quote
   }
   const maskText = (text: string): string => {
     const named = SECRETS.reduce(
       (rest, pattern) => rest.replaceAll(pattern, (_, name: string, value: string) => name + hide(value)),
       text,
     )
-    const searched = [...known].flatMap(listSpellings).filter(({ length }) => length >= SEARCHED_LENGTH_MIN)
-    return searched.toSorted((a, b) => b.length - a.length).reduce((rest, one) => rest.replaceAll(one, MASK), named)
+    const searched = [...known].filter(isSearched).flatMap(listSpellings).filter(isSearched)
+    return searched.toSorted((a, b) => b.length - a.length).reduce((rest, one) => rest.replaceAll(one, REDACTED), named)
   }
   const maskWord = (word: string, before: string): string => {
     if (known.has(word) || (IS_FLAG.test(before) && !word.startsWith('--'))) return hide(word)
     // In an argument such as `password=a b`, everything after `=` is the secret, including spaces. That does not apply
-    // to a script, as after `-c` or `--setup`.
+    // to a script, as after `-c`.
     const assigned = IS_SCRIPT_FLAG.test(before) ? null : ASSIGNMENT.exec(word)
     const login = before === '-u' || before === '--user' ? /^([^:]*:)(.+)$/s.exec(word) : null
     const [, name, value] = assigned ?? login ?? []
     return value === undefined ? maskText(word) : `${name}${hide(value)}`
   }
-  const maskWords: Mask['maskWords'] = (words) => words.map((word, at) => maskWord(word, words[at - 1] ?? ''))
+  const maskWords: Guesser['maskWords'] = (words) => words.map((word, at) => maskWord(word, words[at - 1] ?? ''))
   maskWords(command)
   return { maskWords, maskText }
-}
-
-/**
- * Lists the ways in which programs print a secret: as it is, in JSON, in a URL, in base64, and line by line. The list
- * is empty for a secret shorter than `SEARCHED_LENGTH_MIN`.
- */
-function listSpellings(secret: string): readonly string[] {
-  if (secret.length < SEARCHED_LENGTH_MIN) return []
-  const json = JSON.stringify(secret).slice(1, -1)
-  const escape = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
-  return [
-    secret,
-    json,
-    // In JSON, Go escapes `<`, `>` and `&`, and Python escapes all characters outside ASCII.
-    json.replaceAll(/[<>&]/g, escape),
-    json.replaceAll(/[^ -~]/g, escape),
-    encodeURIComponent(Buffer.from(secret).toString()),
-    Buffer.from(secret).toString('base64'),
-    ...secret.split(/\r?\n/).filter((line) => !line.includes('-----')),
-  ]
 }
 
 /**

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { createMask } from '../../dist/user-command/mask-secrets.js'
+import { createGuesser, listSecrets } from '../../dist/user-command/guess-secrets.js'
 
 const GIVEN = { users: { ci: { password: 'pw' } }, requests: [{ body: { secret_id: 'from-given', role_id: 'app' } }] }
-const mask = (words: readonly string[]) => createMask(words, GIVEN).maskWords(words)
+const mask = (words: readonly string[]) => createGuesser(words, listSecrets(GIVEN)).maskWords(words)
 
 /** `§` stands for the secret. */
 test.each([
@@ -13,7 +13,6 @@ test.each([
   [['curl', '-H', 'X-Vault-Token: §', '-H', 'Authorization: Bearer §', '-u', 'ci:§']],
   [['curl', '-d', '{"role_id":"app","secret_id": "§"}', 'https://ci:§@vault/v1?token=§&list=1']],
   [['sh', '-c', String.raw`curl -u ci:§ -d "{\"password\":\"§\"}" $URL`]],
-  [['--set', 'given.users.ci.password=§', '--set', 'given={users: {ci: {password: §}}}', '--root-token', '§']],
 ])('hides the secrets of %j', (words) => {
   const fill = (text: string) => words.map((word) => word.replaceAll('§', text))
   // A short one, which is not searched for without its name.
@@ -32,20 +31,23 @@ test('keeps what is no secret', () => {
 })
 
 test('hides the secrets of the command in its output', () => {
-  const { maskText } = createMask(['client', '--password', 'hunter2'], {})
+  const { maskText } = createGuesser(['client', '--password', 'hunter2'], [])
   expect(maskText('+ login ci hunter2\nbad token: permission denied')).toBe(
     '+ login ci REDACTED\nbad token: permission denied',
   )
 })
 
 test('hides each item of a list of known secrets', () => {
-  const { maskText } = createMask([], { password: ['first-secret', 'second-secret'], policies: ['deployer'] })
+  const { maskText } = createGuesser(
+    [],
+    listSecrets({ password: ['first-secret', 'second-secret'], policies: ['deployer'] }),
+  )
   expect(maskText('deployer tried second-secret')).toBe('deployer tried REDACTED')
 })
 
 test('hides a value with a comma in a script, and a token in a path', () => {
   expect(mask(['sh', '-c', 'login password=a,b}c now'])).toEqual(['sh', '-c', 'login password=REDACTED now'])
-  const { maskText } = createMask(['--root-token', 'MyRootToken'], {})
+  const { maskText } = createGuesser(['--root-token', 'MyRootToken'], [])
   expect(maskText('auth/token/lookup/MyRootToken')).toBe('auth/token/lookup/REDACTED')
 })
 
@@ -65,7 +67,7 @@ test.each([
   'it began with\n-----BEGIN OPENSSH PRIVATE KEY-----\n§',
 ])('hides the secrets in the output %j', (text) => {
   const secret = text.includes('-----') ? 'MHcCAQEE+Key/\nMaterial==' : 'x9!'
-  expect(createMask([], {}).maskText(text.replaceAll('§', secret))).toBe(text.replaceAll('§', 'REDACTED'))
+  expect(createGuesser([], []).maskText(text.replaceAll('§', secret))).toBe(text.replaceAll('§', 'REDACTED'))
 })
 
 test.each([
@@ -78,7 +80,7 @@ test.each([
   [`curl -d 'password=a&user=b'`, `curl -d 'password=REDACTED&user=b'`],
   [`sh -ec 'PASSWORD=a ./run'`, `sh -ec 'PASSWORD=REDACTED ./run'`],
 ])('hides the whole secret in %j, and what follows it stays', (text, masked) => {
-  expect(createMask([], {}).maskText(text)).toBe(masked)
+  expect(createGuesser([], []).maskText(text)).toBe(masked)
 })
 
 test.each([
@@ -90,5 +92,5 @@ test.each([
   ['a/b c&d', 'a%2Fb%20c%26d'],
   ['hunter2', 'aHVudGVyMg=='],
 ])('hides the known secret %j where it is printed as %s', (password, printed) => {
-  expect(createMask([], { password }).maskText(`it is "${printed}"`)).toBe('it is "REDACTED"')
+  expect(createGuesser([], [password]).maskText(`it is "${printed}"`)).toBe('it is "REDACTED"')
 })

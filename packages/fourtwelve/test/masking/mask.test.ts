@@ -1,0 +1,132 @@
+import { describe, expect, test } from 'vitest'
+import { createMask } from '../../dist/masking/mask.js'
+import { command } from '../memory-io.ts'
+
+const maskValue = (path: string, value: string): string => {
+  const set = [[path, value] as const]
+  return createMask({ set }).flags({ set }).set[0][1]
+}
+
+test.each([
+  'given.users.ci.password',
+  'given.approles.ci.secret_id',
+  'given.secrets.secret/data/app.color',
+  'given.requests.0.body.a',
+  'values.name',
+  'steps.0.query.a',
+  'steps.1.steps.0.steps.2.expect.body.a',
+  'steps.0.expect.matches.a',
+  'clients.app.flow.0.body.a.b',
+  'clients.app.flow.1.steps.0.body.a',
+])('masks any text or number at %s', (path) => {
+  for (const value of ['a', 'batch', '1234', '{broken']) expect(maskValue(path, value)).toBe('REDACTED-1')
+})
+
+test.each([
+  'given.users.password.token_ttl',
+  'given.policies.password',
+  'clients.query.routing',
+  'steps.0.save.body',
+  'steps.0.save.secret_id',
+  'clients.app.flow.0.login',
+  'name',
+])('keeps what looks like a secret at %s', (path) => {
+  expect(maskValue(path, 'password=Hunter2Pass')).toBe('password=Hunter2Pass')
+})
+
+test.each([
+  [
+    'given',
+    '{ users: { ci: { password: a, policies: [a] } }, approles: { ci: { secret_id: b } }, secrets: { x: { y: [a] } } }',
+    '{"users":{"ci":{"password":"REDACTED-1","policies":["a"]}},"approles":{"ci":{"secret_id":"REDACTED-2"}},"secrets":{"x":{"y":["REDACTED-1"]}}}',
+  ],
+  [
+    'clients',
+    '[{ flow: [{ repeat: 2, steps: [{ login: ci, body: { a: b, c: "${saved}", d: true } }] }] }]',
+    '[{"flow":[{"repeat":2,"steps":[{"login":"ci","body":{"a":"REDACTED-1","c":"${saved}","d":true}}]}]}]',
+  ],
+  ['clients.app', '{ routing: random }', '{ routing: random }'],
+  ['steps.0.body.a', 'b # Hunter2', 'REDACTED-1'],
+])('masks only the secret places inside the value of %s', (path, value, masked) => {
+  expect(maskValue(path, value)).toBe(masked)
+})
+
+test('the copy of the file gets the same placeholder at its secret places, and keeps all else', () => {
+  const write = (secret: string, block: string): string =>
+    `# pw\nname: pw\nsteps:\n  - body: { a: &one ${secret}, b: other }\n  - body:\n      a: ${block}\n      b: *one\n`
+  const mask = createMask({ set: [['values.a', 'pw']] })
+  expect(mask.file(write('pw', '|-\n        pw'))).toBe(write('"REDACTED-1"', '"REDACTED-1"'))
+})
+
+test.each([
+  ['batch', 'use batch tokens: token_type = "batch"', 'use batch tokens: token_type = "batch"'],
+  ['batch', 'expected type to be "a", got "batch"', 'expected type to be "a", got "REDACTED-1"'],
+  ['412', 'expected status 200, got 412', 'expected status 200, got 412'],
+  ['412', 'expected pin to be 1, got 412', 'expected pin to be 1, got REDACTED-1'],
+  ['app', 'app failed at GET secret/data/app', 'app failed at GET secret/data/REDACTED-1'],
+  ['123456', 'took 0.1234567 for 123456.', 'took 0.1234567 for REDACTED-1.'],
+  ['Hunter2Pass', 'no user hunter2pass, no Hunter2…', 'no user REDACTED-1, no REDACTED-1…'],
+  ['shop-eu-1', 'run shop-eu-1.yaml --set values.a=shop-eu-1', 'run shop-eu-1.yaml --set values.a=REDACTED-1'],
+])('with the secret %s, %j becomes %j', (secret, text, masked) => {
+  expect(createMask({ set: [['values.a', secret]] }).text(text)).toBe(masked)
+})
+
+const FILE = `duration: 1s
+given: { users: { ci: { password: none } } }
+clients:
+  - name: app
+    arrival: { rate: 5/s }
+    routing: active-only
+    flow:
+      - { post: auth/userpass/login/ci, token: none, body: { password: Hunter2Pass } }
+      - { post: auth/token/create, body: { type: service, policies: [default] } }
+`
+const PASSWORD = '--set given.users.ci.password=Hunter2Pass'
+const TYPE = '--set clients.app.flow.1.body.type='
+
+const run = (words: string, files: Record<string, string> = {}) =>
+  command(`run a.yaml ${words}`.split(' '), { files: { 'a.yaml': FILE, ...files } })
+
+test.each([
+  [PASSWORD, true],
+  [`${PASSWORD} ${TYPE}batch`, false],
+])('the page of %s can simulate: %s', async (flags, canSimulate) => {
+  const page = (await run(`${flags} --report page.html`)).files.get('page.html') ?? ''
+  expect([page.includes('"fields":{"password":"REDACTED-1"}'), page.includes('>This page cannot simulate, ')]).toEqual([
+    canSimulate,
+    !canSimulate,
+  ])
+  expect(page).not.toContain('Hunter2Pass')
+})
+
+describe('a saved result as a baseline', () => {
+  const compare = async (saved: string, now: string, file: string = FILE) => {
+    const { out } = await run(`${saved} --json`)
+    expect(out).not.toContain('Hunter2Pass')
+    const ended = await run(`${now} --baseline saved.json --json`, { 'saved.json': out, 'a.yaml': file })
+    return { code: ended.code, ...JSON.parse(ended.out).baseline }
+  }
+
+  test.each([PASSWORD, `${PASSWORD} ${TYPE}batch`])('is the same scenario with %s again', async (flags) => {
+    expect(await compare(flags, flags)).toMatchObject({ code: 0, edits: [], simulation: { seeds: 0 } })
+  })
+
+  test('needs no flag if the placeholders give the same result', async () => {
+    const ended = await compare(PASSWORD, '--seed 1', FILE.replace('password: none', 'password: Hunter2Pass'))
+    expect(ended).toMatchObject({ code: 0, changes: expect.any(Array) })
+  })
+
+  test.each([
+    [PASSWORD, 'Add --set clients.app.flow.1.body.type=VALUE again'],
+    [`${PASSWORD} ${TYPE}service`, 'saved with other values of --set'],
+  ])('is not compared with %s if it needs another value', async (now, reason) => {
+    expect(await compare(`${PASSWORD} ${TYPE}batch`, now)).toEqual({
+      code: 2,
+      why_not: expect.stringContaining(reason),
+    })
+  })
+})
+
+test('a pasted command with a placeholder gets a warning', async () => {
+  expect((await run('--set given.users.ci.password=REDACTED-1')).err).toContain('has a placeholder from a report')
+})
