@@ -1,7 +1,7 @@
 /** The code cache of the installed command changes how long a start takes, and nothing else. */
 
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { createFolder } from '../../../../test/kit/folders.ts'
@@ -18,17 +18,22 @@ function createBundle(statement = '') {
   writeFileSync(file, `const { read } = require('./part.cjs'); exports.answer = () => { ${statement}; return read() }`)
   const write = (answer: string) => writeFileSync(join(folder, 'part.cjs'), `exports.read = () => '${answer}'`)
   write('old')
-  const run = () => execFileSync(process.execPath, ['--input-type=module', '-e', LOAD, file], { encoding: 'utf8' })
-  return { write, run, cache: join(folder, `code-cache/${process.version}-${process.arch}/test/part.cjs`) }
+  const run = (...flags: string[]) =>
+    execFileSync(process.execPath, [...flags, '--input-type=module', '-e', LOAD, file], { encoding: 'utf8' })
+  const listCaches = () =>
+    readdirSync(join(folder, 'code-cache')).map((engine) => join(folder, 'code-cache', engine, 'test/part.cjs'))
+  const listWriteTimes = () => listCaches().map((cache) => statSync(cache).mtimeMs)
+  return { write, run, listCaches, listWriteTimes }
 }
 
 test('is written once, and again when the bundle or the cache has changed', () => {
-  const { write, run, cache } = createBundle()
+  const { write, run, listCaches, listWriteTimes } = createBundle()
   expect(run()).toBe('old')
-  const { ino, mode } = statSync(cache)
+  const [cache] = listCaches()
+  const { mtimeMs, mode } = statSync(cache)
   // Windows reports every writable file as writable by all.
   expect(mode & 0o022).toBe(process.platform === 'win32' ? 0o022 : 0)
-  expect([run(), statSync(cache).ino]).toEqual(['old', ino])
+  expect([run(), listWriteTimes()]).toEqual(['old', [mtimeMs]])
   // It has the same length, which is all that V8 compares.
   write('new')
   expect(run()).toBe('new')
@@ -37,17 +42,28 @@ test('is written once, and again when the bundle or the cache has changed', () =
 })
 
 test('is left out where it cannot be written', () => {
-  const { run, cache } = createBundle()
-  mkdirSync(cache, { recursive: true })
+  const { run, listCaches } = createBundle()
+  run()
+  const [cache] = listCaches()
+  rmSync(cache)
+  mkdirSync(cache)
   expect(run()).toBe('old')
   expect(readdirSync(dirname(cache))).toEqual(['bundle.cjs', 'part.cjs'])
 })
 
 test('is accepted although the command changes a flag of V8', () => {
-  const { run, cache } = createBundle(
+  const { run, listWriteTimes } = createBundle(
     "require('node:v8').setFlagsFromString('--max-inlined-bytecode-size-cumulative=60')",
   )
   expect(run()).toBe('old')
-  const { ino } = statSync(cache)
-  expect([run(), statSync(cache).ino]).toEqual(['old', ino])
+  const written = listWriteTimes()
+  expect([run(), listWriteTimes()]).toEqual(['old', written])
+})
+
+test('is not replaced by a process with other flags of V8', () => {
+  const { run, listWriteTimes } = createBundle()
+  const runBoth = () => [run(), run('--no-turbo-inlining')]
+  runBoth()
+  const written = listWriteTimes()
+  expect([runBoth(), listWriteTimes()]).toEqual([['old', 'old'], written])
 })

@@ -15,6 +15,8 @@ import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
 
 const CHECKSUM_BYTES = 4
+/** V8 begins its cached code with hashes of its version and its flags. */
+const HEADER_BYTES = 16
 const KEEP_AFTER_MS = 2_000
 
 const requireFromNode = createRequire(import.meta.url)
@@ -50,8 +52,17 @@ export function loadFile<Exports>(file: string, purpose: string | null, edit?: (
   return module.exports as Exports
 }
 
+/**
+ * Names the version and the current flags of V8, which accepts a cache only if both match. Test runners and `bench`
+ * start nodes with other flags than `serve` does, and would otherwise replace each other's cache at every start.
+ */
+function nameEngine(): string {
+  const header = new Script('').createCachedData().subarray(0, HEADER_BYTES)
+  return `${process.version}-${process.arch}-${crc32(header).toString(16)}`
+}
+
 function compile(file: string, purpose: string, source: Uint8Array, wrapped: string): Script {
-  const cacheFile = join(dirname(file), 'code-cache', `${process.version}-${process.arch}`, purpose, basename(file))
+  const cacheFile = join(dirname(file), 'code-cache', nameEngine(), purpose, basename(file))
   // A checksum is needed because V8 compares only the length of the source, and crashes on a damaged cache.
   const computeChecksum = (code: Uint8Array): number => crc32(code, crc32(source))
   const cachedData = readCache(cacheFile, computeChecksum)
