@@ -7,7 +7,7 @@ import type { Operation } from '../log/operation.ts'
 const OLD_TOKEN = 'old'
 const POLICY = 'jobs'
 export const ALLOW_ALL = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list"] }'
-const PASSWORD = 'example'
+export const PASSWORD = 'example'
 
 const encode = (value: JsonObject): string => Buffer.from(JSON.stringify(value)).toString('base64url')
 /** This JWT needs no valid signature, because the Kubernetes method checks none unless keys are configured. */

@@ -14,6 +14,7 @@ import { writeClient, writeOtherWrites } from './write-client.ts'
 import { comment, inline } from './yaml-text.ts'
 import { writePlatform } from './platform.ts'
 import { chooseServer, findsForwarding, identifyServers, STANDBYS_FORWARD, writeGuesses } from './servers.ts'
+import { shortenGiven, shortenLogins, type ShortGiven } from './short-forms.ts'
 import type { Sources } from './sources.ts'
 import { toObserved } from '../log/access-log.ts'
 import { writeFlows } from './flows.ts'
@@ -71,6 +72,7 @@ export function writeScenario(sources: Sources): WrittenScenario {
   const { kinds = [], silent = [] } = log?.lagErrors ?? {}
   const hasHandOver = flows.some(({ writer }) => writer !== null)
   const metrics = ['failed_jobs', 'old_value_jobs', ...(hasHandOver ? ['missed_hand_over_jobs'] : [])]
+  const given = shortenGiven(setup.requests)
   const samples = countFewSamples(sources.probe)
   const lines = [
     ...comment('Written by `fourtwelve import`. Next: npx fourtwelve compare FILE'),
@@ -91,15 +93,19 @@ export function writeScenario(sources: Sources): WrittenScenario {
       log === null ? 'These jobs are an example. Import an audit log to get your own.' : describeLog(log, coverage),
     ),
     'clients:',
-    ...flows.flatMap((flow) => writeClient(flow, duration, log !== null)),
+    ...flows.flatMap((flow) =>
+      writeClient({ ...flow, lines: shortenLogins(flow.lines, given) }, duration, log !== null),
+    ),
     ...otherWrites.flatMap(writeOtherWrites),
     '',
     `expect: { thresholds: { ${metrics.map((metric) => `${metric}: [count==0]`).join(', ')} } }`,
     '',
     ...comment('The rest sets up what the jobs need. All policies, credentials and values in it are made up.'),
     'given:',
+    ...writeAccounts('users', given.users),
+    ...writeAccounts('approles', given.approles),
     '  requests:',
-    ...[...setup.requests].map(
+    ...[...given.requests].map(
       ([put, body]) => `    - ${inline(Object.keys(body).length === 0 ? { put } : { put, body })}`,
     ),
     ...(setup.values.size === 0 ? [] : ['values:', ...[...setup.values].map(([name, text]) => `  ${name}: ${text}`)]),
@@ -111,6 +117,11 @@ export function writeScenario(sources: Sources): WrittenScenario {
     coverage,
   }
 }
+
+const writeAccounts = (key: string, accounts: ShortGiven['users']): readonly string[] =>
+  accounts.size === 0
+    ? []
+    : [`  ${key}:`, ...Array.from(accounts, ([name, fields]) => `    ${inline(name)}: ${inline(fields)}`)]
 
 /** Returns the number of standbys according to the probe, or 0 if there is no probe or it does not show that number. */
 export function countProbed(probe: SavedProbe | null): number {
