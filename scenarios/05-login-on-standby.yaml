@@ -11,18 +11,14 @@ given:
   users: { bob: { password: hunter2, policies: [default] } }
 steps:
   - node: n1
-    post: auth/userpass/login/bob
-    token: none
-    body: { password: hunter2 }
-    save: { tok: auth.client_token }
+    login: bob
     expect: { status: 200, forwarded: rpc, after: 300ms, within: 350ms }
-  - { node: n1, get: auth/token/lookup-self, token: tok, expect: { status: 200, served_by: n1 } }
-  - { node: n2, get: auth/token/lookup-self, token: tok, expect: 412 }
+  - { node: n1, get: auth/token/lookup-self, expect: { status: 200, served_by: n1 } }
+  - { node: n2, get: auth/token/lookup-self, expect: 412 }
   - { wait_until: applied, node: n2 }
-  - { node: n2, get: auth/token/lookup-self, token: tok, expect: { status: 200, served_by: n2 } }
+  - { node: n2, get: auth/token/lookup-self, expect: { status: 200, served_by: n2 } }
   - node: n1
-    post: auth/userpass/login/bob
-    token: none
+    login: bob
     body: { password: wrong }
     expect: { status: 400, error: invalid username or password }
 expect:

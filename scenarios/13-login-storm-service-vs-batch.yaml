@@ -24,14 +24,14 @@ clients:
     sessions: 40
     arrival: { rate: 100/s }
     flow:
-      - { post: auth/userpass/login/svc, token: none, body: { password: pw }, save: { tok: auth.client_token } }
-      - { get: secret/data/app, token: tok }
+      - { login: svc }
+      - { get: secret/data/app }
   - name: batch
     sessions: 40
     arrival: { rate: 100/s }
     flow:
-      - { post: auth/userpass/login/bat, token: none, body: { password: pw }, save: { tok: auth.client_token } }
-      - { get: secret/data/app, token: tok }
+      - { login: bat }
+      - { get: secret/data/app }
 expect:
   thresholds:
     http_412{client:batch}: [count==0]

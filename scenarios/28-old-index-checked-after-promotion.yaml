@@ -22,19 +22,9 @@ clients:
     flow:
       - { put: 'secret/data/${session}', body: { data: { v: 1 } } }
 steps:
-  - node: n0
-    post: auth/userpass/login/job
-    token: none
-    body: { password: pw }
-    save: { early: auth.client_token }
-    expect: 200
+  - { node: n0, login: job, save: { early: auth.client_token }, expect: 200 }
   - { wait: 2500ms, note: the log has grown by about 200 entries }
-  - node: n0
-    post: auth/userpass/login/job
-    token: none
-    body: { password: pw }
-    save: { late: auth.client_token }
-    expect: 200
+  - { node: n0, login: job, save: { late: auth.client_token }, expect: 200 }
   - { wait: 500ms }
   - { node: n2, get: secret/data/app, token: late, expect: { status: 200, served_by: n2 } }
   - { promote: true }
@@ -54,18 +44,16 @@ steps:
   - { node: n0, get: secret/data/app, token: early, expect: 412 }
   - node: n0
     get: secret/data/app
+    token: root
     expect: { status: 200, body: { data.data.v: 1 } }
     note: the root token has no index
   - note: A new login helps.
     node: n0
-    post: auth/userpass/login/job
-    token: none
-    body: { password: pw }
-    save: { new: auth.client_token }
+    login: job
     expect: 200
-  - { node: n0, get: secret/data/app, token: new, expect: 200 }
+  - { node: n0, get: secret/data/app, expect: 200 }
   - { wait_until: applied, node: n1 }
-  - { node: n1, get: secret/data/app, token: new, expect: { status: 200, served_by: n1 } }
+  - { node: n1, get: secret/data/app, expect: { status: 200, served_by: n1 } }
   - { node: n0, get: secret/data/app, token: late, expect: 412 }
 expect:
   must_happen: [http_412 == 7, retries == 2, faults == 1]

@@ -30,10 +30,8 @@ clients:
     arrival: { rate: 30/s }
     routing: active-only
     flow: &job
-      - { post: auth/userpass/login/job, token: none, body: { password: pw }, save: { tok: auth.client_token } }
-      - { get: secret/data/app, token: tok }
-      - { get: secret/data/app, token: tok }
-      - { get: secret/data/app, token: tok }
+      - { login: job }
+      - { get: secret/data/app, repeat: 3 }
   - { name: all, sessions: 40, arrival: { rate: 30/s }, routing: random, flow: *job }
   - { name: all-go, sessions: 40, arrival: { rate: 30/s }, routing: random, mitigation: go, flow: *job }
 expect:

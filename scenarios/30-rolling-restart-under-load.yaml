@@ -20,8 +20,8 @@ clients:
     arrival: { rate: 60/s }
     mitigation: go
     flow: &job
-      - { post: auth/userpass/login/job, token: none, body: { password: pw }, save: { tok: auth.client_token } }
-      - { get: secret/data/app, token: tok }
+      - { login: job }
+      - { get: secret/data/app }
   - { name: bare, sessions: 40, arrival: { rate: 60/s }, flow: *job }
 steps:
   - { wait: 1s }

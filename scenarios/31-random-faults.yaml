@@ -28,8 +28,8 @@ clients:
     arrival: { rate: 10/s }
     mitigation: go
     flow:
-      - { post: auth/userpass/login/job, token: none, body: { password: pw }, save: { tok: auth.client_token } }
-      - { get: secret/data/app, token: tok }
+      - { login: job }
+      - { get: secret/data/app }
 faults:
   - { at: 200ms, for: 1s, do: kill, target: active } # so that every seed has a crash
   - { every: 700ms, for: { min: 200ms, max: 2s }, do: [kill, cut, step-down], target: random }

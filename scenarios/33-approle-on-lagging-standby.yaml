@@ -16,16 +16,12 @@ given:
     - { put: auth/approle/role/web, body: { role_id: web } }
 steps:
   - { node: n0, post: auth/approle/role/ci/secret-id, save: { sid: data.secret_id }, expect: 200 }
-  - &login
-    node: n1
+  - node: n1
     post: auth/approle/login
     token: none
     body: &ci { role_id: ci, secret_id: '${sid}' }
+    repeat: 5
     expect: { status: 400, error: invalid role or secret ID }
-  - *login
-  - *login
-  - *login
-  - *login
   - { wait_until: applied, node: n1, note: the job has retried four times }
   - node: n1
     post: auth/approle/login

@@ -17,15 +17,11 @@ given:
     long: { password: pw, policies: [ci], token_ttl: 2h }
 steps:
   - node: n0
-    post: auth/userpass/login/short
-    token: none
-    body: { password: pw }
-    save: { login: auth.client_token }
+    login: short
     expect: { status: 200, body: { auth.lease_duration: 900 } }
     note: the CI job logs in, for 15m
   - node: n0
     post: auth/token/create
-    token: login
     body: { ttl: 20m, explicit_max_ttl: 20m, renewable: false }
     save: { child: auth.client_token }
     expect: { status: 200, body: { auth.lease_duration: 1200 } }
@@ -40,21 +36,17 @@ steps:
     expect: { status: 403, error: invalid token }
     note: the login's token has expired, and its child is revoked
   - node: n0
-    post: auth/userpass/login/long
-    token: none
-    body: { password: pw }
-    save: { login: auth.client_token }
+    login: long
     expect: { status: 200, body: { auth.lease_duration: 7200 } }
     note: 'The way out: the same with 2h for both.'
   - node: n0
     post: auth/token/create
-    token: login
     body: { ttl: 2h, explicit_max_ttl: 2h, renewable: false }
     save: { child: auth.client_token }
     expect: 200
   - { wait: 1h }
   - { node: n0, put: secret/data/app, token: child, body: { data: { step: 2 } }, expect: 200 }
-  - { node: n0, post: auth/token/revoke-self, token: login, expect: 204, note: the CI job logs out too early }
+  - { node: n0, post: auth/token/revoke-self, expect: 204, note: the CI job logs out too early }
   - node: n0
     put: secret/data/app
     token: child

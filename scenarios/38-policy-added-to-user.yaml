@@ -14,14 +14,13 @@ given:
   secrets: { secret/data/app: { key: value }, secret/data/db: { key: value } }
 steps:
   - node: n0
-    post: auth/userpass/login/app
-    token: none
-    body: { password: pw }
+    login: app
     save: { old: auth.client_token, entity: auth.entity_id }
     expect: 200
     note: the application logs in, and keeps the token
   - node: n0
     post: auth/userpass/users/app
+    token: root
     body: { token_policies: [app, db] }
     save: { changed: index }
     expect: 204
@@ -33,31 +32,24 @@ steps:
     expect: { status: 500, error: policies have changed }
     note: and Vault no longer renews it
   - node: n1
-    post: auth/userpass/login/app
-    token: none
+    login: app
     index: changed
-    body: { password: pw }
     expect: 412
     note: 'a new login, with the X-Vault-Index of the change: n1 does not have it yet'
   - node: n1
-    post: auth/userpass/login/app
-    token: none
-    body: { password: pw }
-    save: { early: auth.client_token }
+    login: app
     expect: { status: 200, body: { auth.token_policies: [app, default] } }
     note: 'the same without the index: n1 uses the old list'
   - { wait_until: applied, node: n1 }
-  - { node: n1, get: secret/data/db, token: early, expect: 403, note: 'n1 has the change now, but the token does not' }
+  - { node: n1, get: secret/data/db, expect: 403, note: 'n1 has the change now, but the token does not' }
   - node: n1
-    post: auth/userpass/login/app
-    token: none
-    body: { password: pw }
-    save: { new: auth.client_token }
+    login: app
     expect: { status: 200, body: { auth.token_policies: [app, db, default] } }
     note: a login after the change has reached n1
-  - { node: n1, get: secret/data/db, token: new, expect: 200 }
+  - { node: n1, get: secret/data/db, expect: 200 }
   - node: n0
     post: identity/entity/id/${entity}
+    token: root
     body: { policies: [db] }
     expect: 204
     note: 'Without a new login: give the policy to the entity of the user.'

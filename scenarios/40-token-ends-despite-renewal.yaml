@@ -14,23 +14,17 @@ given:
 steps:
   - client: normal
     node: n0
-    post: auth/userpass/login/app
-    token: none
-    body: { password: pw }
+    login: app
     save: { app: auth.client_token }
     expect: { status: 200, body: { auth.lease_duration: 1800 } }
   - client: periodic
     node: n0
-    post: auth/userpass/login/daemon
-    token: none
-    body: { password: pw }
+    login: daemon
     save: { daemon: auth.client_token }
     expect: { status: 200, body: { auth.lease_duration: 1800 } }
   - client: batch
     node: n0
-    post: auth/userpass/login/job
-    token: none
-    body: { password: pw }
+    login: job
     save: { job: auth.client_token }
     expect: { status: 200, body: { auth.lease_duration: 1800 } }
   - { wait: 25m }

@@ -29,10 +29,7 @@ steps:
     note: its index is one of the other log
   - { node: west/n0, get: secret/data/app, token: batch, expect: { status: 200, served_by: west/n0 } }
   - { node: west/n1, get: secret/data/app, token: batch, expect: { status: 200, served_by: west/n1 } }
-  - { node: west/n0, post: auth/token/create, expect: 200, note: the log of west grows with its own tokens }
-  - { node: west/n0, post: auth/token/create, expect: 200 }
-  - { node: west/n0, post: auth/token/create, expect: 200 }
-  - { node: west/n0, post: auth/token/create, expect: 200 }
+  - { node: west/n0, post: auth/token/create, expect: 200, repeat: 4, note: the log of west grows }
   - { node: west/n0, get: secret/data/app, token: service, expect: 403, note: long enough now; west has no such token }
   - { node: east/n0, get: secret/data/app, token: service, expect: 200 }
 expect:

@@ -21,12 +21,12 @@ clients:
   - name: east
     arrival: { rate: 50/s }
     flow:
-      - { post: auth/userpass/login/east-ci, token: none, body: { password: pw }, save: { tok: auth.client_token } }
+      - { login: east-ci }
   - name: west
     cluster: west
     arrival: { rate: 50/s }
     flow:
-      - { post: auth/userpass/login/west-ci, token: none, body: { password: pw }, save: { tok: auth.client_token } }
+      - { login: west-ci }
 expect:
   thresholds:
     'unexpected{client:east}': ['count==0']

@@ -15,28 +15,23 @@ given:
   users: { ci: { password: pw, token_policies: [app] } }
   secrets: { secret/data/app: { color: green } }
 steps:
-  - { node: west/n1, post: auth/userpass/login/ci, token: none, body: { password: pw }, expect: 200 }
+  - { node: west/n1, login: ci, expect: 200 }
   - { cut: east->west }
   - { wait: 10s }
-  - { node: east/n0, put: secret/data/app, body: { data: { color: red } }, save: { written: index }, expect: 200 }
+  - { node: east/n0, put: secret/data/app, token: root, body: { data: { color: red } }, save: { written: index }, expect: 200 }
   - node: west/n1
-    post: auth/userpass/login/ci
-    token: none
-    body: { password: pw }
-    save: { tok: auth.client_token }
+    login: ci
     expect: 200
     note: tokens are written here
   - node: west/n1
     get: secret/data/app
-    token: tok
     expect: { status: 200, body: { data.data.color: green } }
     note: as it was
-  - { node: west/n1, put: secret/data/app, token: tok, body: { data: { color: blue } }, expect: 500 }
+  - { node: west/n1, put: secret/data/app, body: { data: { color: blue } }, expect: 500 }
   - { wait: 50s }
   - { heal: east->west }
   - node: west/n1
     get: secret/data/app
-    token: tok
     index: written
     mitigation: go
     expect: { status: 200, body: { data.data.color: red } }

@@ -23,17 +23,17 @@ clients:
     routing: n1
     mitigation: read-your-writes
     flow:
-      - &login { post: auth/userpass/login/deploy, token: none, body: { password: pw }, save: { tok: auth.client_token } }
-      - &read { get: secret/data/db, token: tok, after: password, pause: 50ms }
+      - { login: deploy }
+      - &read { get: secret/data/db, after: password, pause: 50ms }
   - name: writers-index
     arrival: *with-each-rotation
     routing: n1
     mitigation: go
-    flow: [*login, { get: secret/data/db, token: tok, after: password, pause: 50ms, index: rotated }]
+    flow: [{ login: deploy }, { get: secret/data/db, after: password, pause: 50ms, index: rotated }]
   - name: active-only
     arrival: *with-each-rotation
     routing: active-only
-    flow: [*login, *read]
+    flow: [{ login: deploy }, *read]
 expect:
   thresholds:
     wrong_jobs{client:writers-index}: [count==0]

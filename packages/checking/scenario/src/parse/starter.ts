@@ -69,14 +69,16 @@ given:
       path "secret/data/app" { capabilities = ["read"] }
   users:
     alice: { password: wonderland, token_policies: [app] }
+  approles: # role_id and secret_id default to the name
+    ci: { token_policies: [app] }
   secrets:
     secret/data/app: { colour: blue }
 
-# Named values for steps and clients, such as tokens, X-Vault-Index values or passwords. Use them as \${password}.
-values: { password: wonderland }
+# Named values for steps and clients, such as tokens, X-Vault-Index values or parts of paths. Use them as \${secret}.
+values: { secret: app }
 
 # Steps run one after the other. get, list, post, put, patch and delete send a request to a node: n1, active or standby.
-# Other steps: wait, wait_until (applied or active), and faults (see below).
+# Other steps: login, wait, wait_until (applied or active), { repeat: 3, steps: [...] }, and faults (see below).
 steps:
   - note: The active node creates a token, which contains the WAL index of its own creation.
     post: auth/token/create
@@ -101,18 +103,20 @@ steps:
     expect: { status: 200, served_by: n1, forwarded: false }
 
 # Clients send requests at the same time as the steps, or without any steps. Each session repeats the flow, and one
-# pass through the flow is a job.
+# pass through the flow is a job. A flow is written like steps, but has no faults.
 # \`routing\` selects the node, unless a request has its own \`node\`. \${session} is the name of the session.
 #clients:
 #  - name: readers
 #    sessions: 10
 #    arrival: { rate: 50/s }
 #    routing: round-robin
-#    mitigation: none
+#    mitigation: none # a preset such as go, or your own retries:
+#    retry: { waits: [50ms, 100ms, 200ms] }
 #    flow:
-#      - { post: auth/userpass/login/alice, token: none, body: { password: '\${password}' }, save: { mine: auth.client_token } }
-#      - { get: secret/data/app, token: mine }
-#      - { get: secret/data/app, token: mine, node: n2 }
+#      - { login: ci } # a user or an AppRole of \`given\`; the later requests use its token
+#      - { get: secret/data/app, repeat: 2 }
+#      - { wait: 100ms }
+#      - { get: 'secret/data/\${secret}', node: n2 }
 
 # Your programs, and whether your load balancer picks a node for each request or each connection.
 #client: [hvac, terraform]

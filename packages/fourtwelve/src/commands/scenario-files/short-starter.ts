@@ -25,12 +25,8 @@ clients:
     routing: random # or active-only, sticky
     mitigation: go # retries twice; change it to none for no retries
     flow:
-      - post: auth/userpass/login/ci
-        token: none
-        body: { password: pw }
-        save: { mine: auth.client_token }
+      - login: ci # the later requests use its token
       - get: secret/data/app
-        token: mine
 
 expect:
   thresholds: { wrong_jobs: [count==0] } # fail the run if any job fails or is stale

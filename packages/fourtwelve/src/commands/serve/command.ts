@@ -45,12 +45,9 @@ Configuration file (all keys are optional):
     policies: { app: 'path "secret/data/app" { capabilities = ["read"] }' }
     users: { alice: { password: wonderland, token_policies: [app] } }
     secrets: { secret/data/app: { color: blue } }
+    approles: { ci: { secret_id: s3cret, token_policies: [app] } }
     requests:                      # any other requests, in this order
-      - { put: sys/auth/approle, body: { type: approle } }
-      - put: auth/approle/role/app
-        body: { role_id: app, token_policies: [app] }
-      - put: auth/approle/role/app/custom-secret-id
-        body: { secret_id: s3cret }
+      - { put: sys/mounts/transit, body: { type: transit } }
 
 The ready file is JSON with addresses, root token and process id.
 It is written when the cluster is ready, and again after each reset.
