@@ -36,15 +36,15 @@ test('compare changes the type of token in the role of `approles`', async () => 
 
 test('sweep finds that a fourth retry is enough', async () => {
   const { code, text } = await start('sweep --over clients.deploy.retry.max=3,4 --jobs 1 --set duration=1s')
-  expect([code, text]).toEqual([0, expect.stringMatching(/retry\.max.* 4/)])
+  expect([code, text]).toEqual([0, expect.stringMatching(/retry\.max works at 4\. At 3, a job gets a 412/)])
 })
 
 test('fuzz finds the lag that the retries cannot outlast', async () => {
   const { code, text } = await start('fuzz --seeds 1..2 --jobs 1')
-  expect([code, text]).toEqual([3, expect.stringMatching(/A lag of 35\dms is enough to make a job of deploy fail/)])
+  expect([code, text]).toEqual([3, expect.stringMatching(/A lag of 351ms is enough to make a job of deploy fail/)])
 })
 
 test('bench runs the jobs on a live cluster', async () => {
   const { text } = await start('bench --mitigation batch --set duration=1s --json')
-  expect(JSON.parse(text).rows).toMatchObject([{ mitigation: 'batch', failed_jobs: 0 }])
+  expect(JSON.parse(text).rows).toMatchObject([{ mitigation: 'batch', failed_share: 0, http_412_per_job: 0 }])
 })

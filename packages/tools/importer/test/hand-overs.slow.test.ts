@@ -132,7 +132,7 @@ test('a reader that logs in after the write waits with its login', async () => {
       return [writeSecret(rotator, at, `s${nth}`, 1), logIn(reader, at + 52), readSecret(reader, at + 64, `s${nth}`, 1)]
     }),
   )
-  expect(text).toContain('{ post: auth/approle/login, token: none, after: rotator-write, pause: 50ms,')
+  expect(text).toMatch(/\{ login: \w+, after: rotator-write, pause: 50ms \}/)
 })
 
 test('hand-overs that overlap on one path are found by their count', async () => {

@@ -19,7 +19,7 @@ const MINUTE = 60_000
 
 test('pauses that differ are a list, in which each is as common as in the log', async () => {
   const { text } = await importLines(repeat(5, (nth) => writeJob('ci', nth * 1000, { pause: nth < 2 ? 20 : 3000 })))
-  expect(text).toContain('token: tok, pause: [ 20ms, 20ms, 3s, 3s, 3s ] }')
+  expect(text).toContain(', pause: [ 20ms, 20ms, 3s, 3s, 3s ] }')
 })
 
 test('a client is as quick as the quickest role that it stands for', async () => {
@@ -55,7 +55,7 @@ test("an Agent's renewal after an hour is a step of its job, and its polls do no
   const [web, ...old] = imported.clients
   expect(web).toMatchObject({ name: 'web', kind: { program: 'go', traits: ['uses-token', 'renews'] } })
   expect(old.reduce((sum, { rate }) => sum + rate, 0)).toBeCloseTo(web?.rate ?? 0, 5)
-  expect(imported.text).toContain('{ post: auth/token/renew-self, token: tok, pause: 5s } # older tokens')
+  expect(imported.text).toContain('{ post: auth/token/renew-self, pause: 5s } # older tokens')
 })
 
 test('each child of an old token is a job with a new token', async () => {
@@ -89,7 +89,7 @@ test('a job that logs in with a new secret ID waits for the job that makes it', 
 test('a token that seems to be used before its login, by the clock of another node, has no pause', async () => {
   const imported = await importLines(repeat(3, (nth) => writeJob('ci', 1000 + nth * 1000, { pause: -200 })))
   expect(countJobs(imported)).toEqual({ ci: 3 })
-  expect(imported.text).toContain('{ get: secret/data/ci, token: tok }')
+  expect(imported.text).toContain('{ get: secret/data/ci }')
 })
 
 test('jobs that start together arrive in bursts', async () => {
@@ -205,7 +205,7 @@ test('without types of mounts, the path tells the engine, or a stand-in is named
     ...logIn(token, 0, '', 'userpass'),
     ...paths.flatMap((path, at) => send(token, { at: 10 + 10 * at, operation: 'update', path, engine: '' })),
   ])
-  expect(text).toMatch(/auth\/userpass\/login\/app[^]*transit\/sign\/b.*input[^]*crypto\/encrypt\/a.*plaintext/)
+  expect(text).toMatch(/login: app[^]*transit\/sign\/b.*input[^]*crypto\/encrypt\/a.*plaintext/)
   expect(replaced).toEqual(['certs'])
 })
 

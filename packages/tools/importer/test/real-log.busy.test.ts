@@ -24,9 +24,9 @@ test('the log gives its jobs, with their rates and pauses', () => {
   expect(expected.text).toMatch(
     /post: "secret\/data\/deploy\/release-\$\{session\}", .* pause: \[ (?:2[0-2]0ms,? ){20}\]/,
   )
-  expect(expected.text).toContain('{ get: "secret/data/deploy/release-${session}", token: tok, pause: [ 54ms, ')
+  expect(expected.text).toContain('{ get: "secret/data/deploy/release-${session}", pause: [ 54ms, ')
   expect(expected.text).toContain('observed: { jobs: 20, old_reads: 0, missing_reads: 0 }')
-  expect(expected.text).toContain('{ get: secret/data/service/config, token: tok, pause: 1.5s }')
+  expect(expected.text).toContain('{ get: secret/data/service/config, pause: 1.5s }')
   expect(expected.text).not.toMatch(/hmac|[\da-f]{16}/)
   expect(expected.warnings).toEqual([
     expect.stringContaining('No entry is known to come from a standby'),
