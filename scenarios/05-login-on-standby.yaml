@@ -4,9 +4,7 @@ answer:
   It works on that standby and on the active node, because the login waited until the standby had the token. Other
   standbys return 412 until they have it.
 topology: { standbys: 2 }
-lag:
-  default: 300ms
-  links: { n0->n2: 1500ms }
+lag: { default: 300ms, n2: 1500ms }
 given:
   users: { bob: { password: hunter2, policies: [default] } }
 steps:

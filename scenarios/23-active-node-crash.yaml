@@ -5,9 +5,7 @@ answer:
   No acknowledged write is lost, even if no standby had applied it. Writes fail for about ten seconds (two election
   timeouts), because standbys redirect them to the crashed node. The Go client's two retries end long before that.
 topology: { standbys: 4 }
-lag:
-  default: 2s
-  links: { n0->n4: 20ms }
+lag: { default: 2s, n4: 20ms }
 server:
   # Responses do not wait for the lagging standby. Otherwise earlier writes would be acknowledged after the crash.
   replication: { best_effort_wal_wait_duration: 50ms }

@@ -6,7 +6,7 @@ answer:
 # It depends on exact times.
 runtime: simulation
 topology: { standbys: 3 }
-lag: { default: 0s, links: { n0->n1: 2s, n0->n2: 2s } }
+lag: { n1: 2s, n2: 2s }
 server: { replication: { replication_canary_write_interval_seconds: 1 } }
 steps:
   - { clock_skew: { node: n2, by: 500ms } }

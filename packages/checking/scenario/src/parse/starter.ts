@@ -32,12 +32,9 @@ cooldown: 2s
 topology: { standbys: 2 }
 
 # Replication lag: from the commit on the active node until a standby has applied the entry.
-# Give one value for all standbys, or one for each link as here. A value is a duration (400ms), the lag of a healthy
-# cluster (raft: up to 100ms), or a distribution ({ dist: lognormal, median: 20ms, sigma: 0.8 }).
-lag:
-  default: 20ms
-  links:
-    n0->n1: 400ms
+# Give one value for all standbys, or one for each as here. A value is a duration (400ms), a range (300ms..3s), two
+# percentiles ({ p50: 15ms, p99: 400ms }), or the lag of a healthy cluster (raft: up to 100ms).
+lag: { default: 20ms, n1: 400ms }
 
 # One-way delays: from clients to nodes, of log entries, and of forwarded requests.
 network: { client: 1ms, replication: 200us, forwarding: 500us }

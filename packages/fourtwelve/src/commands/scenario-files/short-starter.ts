@@ -8,7 +8,7 @@ question: Can every job read its secret right after it logs in?
 
 dialect: vault # or openbao
 topology: { standbys: 2 } # n0 is active; n1 and n2 serve reads
-lag: 400ms # how far the standbys are behind
+lag: 400ms # how far the standbys are behind; or { p50: 15ms, p99: 400ms }
 network: { client: 1ms } # from a client to a node, one way
 duration: 10s # simulated time
 
@@ -23,7 +23,7 @@ clients:
   - name: app
     arrival: { rate: 2/s }
     routing: random # or active-only, sticky
-    mitigation: go # retries twice; change it to none for no retries
+    mitigation: go # retries twice; or none, or retry: { waits: [50ms, 1s] }
     flow:
       - login: ci # the later requests use its token
       - get: secret/data/app

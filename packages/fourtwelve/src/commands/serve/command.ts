@@ -34,7 +34,7 @@ With --one-port, redirects name the host and port that the client has used.
 Configuration file (all keys are optional):
   standbys: 2
   # or 400ms, raft, { dist: lognormal, median: 20ms, sigma: 0.8 }
-  lag: { default: 20ms, links: { n0->n2: 1s } }
+  lag: { default: 20ms, n2: 1s }
   replication:
     allow_forwarding_via_token: new_token
     best_effort_wal_wait_duration: 2s

@@ -88,9 +88,8 @@ export function countFewSamples(probe: SavedProbe | null): number | null {
 }
 
 /**
- * Returns the value of `lag.links`: the lag of each standby that is clearly faster than the slowest, under a key such
- * as `n0->n2`. The standbys are numbered from the slowest to the fastest, so that a run with fewer standbys keeps the
- * slowest.
+ * Returns the lag of each standby that is clearly faster than the slowest, under a name such as `n2`. The standbys are
+ * numbered from the slowest to the fastest, so that a run with fewer standbys keeps the slowest.
  */
 export function findFasterLags(dialect: DialectName, probe: SavedProbe | null, standbys: number): JsonObject {
   if (probe?.lag == null || needsRaftModel(dialect, probe)) return {}
@@ -101,5 +100,5 @@ export function findFasterLags(dialect: DialectName, probe: SavedProbe | null, s
     .slice(0, standbys - 1)
   const write = (lag: MeasuredLag): Lag =>
     dialect === 'openbao' && probe.rough_lag !== undefined && fitsRaft(lag) ? 'raft' : writeMeasuredLag(lag, probe)
-  return Object.fromEntries(faster.map((lag, at) => [`n0->n${standbys - faster.length + at + 1}`, write(lag)]))
+  return Object.fromEntries(faster.map((lag, at) => [`n${standbys - faster.length + at + 1}`, write(lag)]))
 }

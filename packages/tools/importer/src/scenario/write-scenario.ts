@@ -156,14 +156,14 @@ function writeLag({ dialect, probe, config }: Sources): readonly string[] {
   ]
 }
 
-function writeLagPlan(slowest: JsonValue, links: JsonObject, stalls: string | undefined): JsonValue {
+function writeLagPlan(slowest: JsonValue, faster: JsonObject, stalls: string | undefined): JsonValue {
   const parsed = stalls === undefined ? null : parseStalls(stalls)
   const spikes = parsed && {
     every: formatDuration(parsed.every),
     add: formatDuration(parsed.add),
     for: formatDuration(parsed.for),
   }
-  const rest = { ...(Object.keys(links).length === 0 ? {} : { links }), ...(spikes === null ? {} : { spikes }) }
+  const rest = { ...faster, ...(spikes === null ? {} : { spikes }) }
   return Object.keys(rest).length === 0 ? slowest : { default: slowest, ...rest }
 }
 
