@@ -31,7 +31,7 @@ test('run fails at the lag of the file, and passes at 300 ms', async () => {
 
 test('compare changes the type of token in the role of `approles`', async () => {
   const { code, text } = await start('compare --only none,batch --runs 1 --jobs 1 --set duration=1s')
-  expect([code, text]).toEqual([0, expect.stringMatching(/auth\/approle\/role\/ci .*✗ none.*✓ batch 0 0 any lag/)])
+  expect([code, text]).toEqual([0, expect.stringMatching(/✗ as written.*✓ batch 0 0 any lag.*auth\/approle\/role\/ci /)])
 })
 
 test('sweep finds that a fourth retry is enough', async () => {
@@ -41,7 +41,7 @@ test('sweep finds that a fourth retry is enough', async () => {
 
 test('fuzz finds the lag that the retries cannot outlast', async () => {
   const { code, text } = await start('fuzz --seeds 1..2 --jobs 1')
-  expect([code, text]).toEqual([3, expect.stringMatching(/A lag of 351ms is enough to make a job of deploy fail/)])
+  expect([code, text]).toEqual([1, expect.stringMatching(/A lag of 351ms is enough to make a job of deploy fail/)])
 })
 
 test('bench runs the jobs on a live cluster', async () => {

@@ -18,8 +18,8 @@ test('a repeated group is shown once for each result', async () => {
     [
       '✓ 90.6ms n1 GET auth/token/lookup-self 412',
       '… the last 2 steps 10 more times, until 990.6ms',
-      '✗ 1.081s n1 GET auth/token/lookup-self 200',
-      '… the last 2 steps 18 more times, until 2.701s',
+      '✗ 1.0806s n1 GET auth/token/lookup-self 200',
+      '… the last 2 steps 18 more times, until 2.7006s',
     ],
   ])
 })
