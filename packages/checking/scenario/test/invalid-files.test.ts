@@ -225,8 +225,14 @@ describe('an error has a line, a column and an explanation', () => {
   })
 
   const STEP_CASES: readonly (readonly [step: string, ...lines: string[]])[] = [
-    ['5', `: must be a mapping with one of get, list, post, put, patch, delete, login, wait, wait_until, ${FAULT_STEPS}, steps`],
-    ['{ node: n1 }', `: must have one of get, list, post, put, patch, delete, login, wait, wait_until, ${FAULT_STEPS}, steps`],
+    [
+      '5',
+      `: must be a mapping with one of get, list, post, put, patch, delete, login, wait, wait_until, ${FAULT_STEPS}, steps`,
+    ],
+    [
+      '{ node: n1 }',
+      `: must have one of get, list, post, put, patch, delete, login, wait, wait_until, ${FAULT_STEPS}, steps`,
+    ],
     ['{ gett: x, node: n1 }', ': unknown key "gett" (did you mean "get"?)'],
     ['{ get: x, put: y, node: n0 }', ': `get` and `put` exclude each other: remove one'],
     ['{ wait: 5s, get: y, node: n0 }', ': `get` and `wait` exclude each other: remove one'],

@@ -29,7 +29,10 @@ describe('a key that belongs elsewhere', () => {
     [withClient('expect: { thresholds: {} }'), 'move it to the top level'],
     [withClient('', 'routing: random'), 'move it to `clients.0.routing`'],
     [withClient('', 'status: 200'), 'move it to `clients.0.flow.0.expect.status`'],
-    [withClient('', 'policies: [a]'), 'move it to `given.users.NAME.policies` or `given.approles.NAME.policies`, or put it into `body`'],
+    [
+      withClient('', 'policies: [a]'),
+      'move it to `given.users.NAME.policies` or `given.approles.NAME.policies`, or put it into `body`',
+    ],
   ])('%s: %s', (added, advice) => {
     expect(problemLines(LEAST + added).map((line) => line.replace(/.*unknown key "\S+": /, ''))).toEqual([advice])
   })

@@ -30,8 +30,9 @@ export async function warmUp(
     sessions: Math.ceil(SESSIONS / clients.length),
     flowsMax: null,
     retry: { ...client.retry, max: 0 },
-    flow: dropOwnPolicies(client.flow).map(({ waits: _, ...request }) => ({
+    flow: dropOwnPolicies(client.flow).map((request) => ({
       ...request,
+      waits: [],
       pause: NO_TIME,
       longerPauses: [],
     })),

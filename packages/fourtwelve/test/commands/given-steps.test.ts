@@ -51,3 +51,12 @@ test('a cluster without a scenario can pass the IDs to its program in a secret',
     expect(await fetch(`${url}/v1/auth/approle/login`, { method: 'POST', body })).toHaveProperty('status', 200)
   })
 })
+
+test('a program under `simulate` logs in with a role of `approles`', async () => {
+  const given = { approles: { ci: { token_policies: ['app'] } } }
+  await simulate({ given }, async ({ url }) => {
+    const body = JSON.stringify({ role_id: 'ci', secret_id: 'ci' })
+    const login = await fetch(`${url}/v1/auth/approle/login`, { method: 'POST', body })
+    expect((await login.json()).auth.token_policies).toEqual(['app', 'default'])
+  })
+})

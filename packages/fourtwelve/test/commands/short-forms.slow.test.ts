@@ -31,7 +31,10 @@ test('run fails at the lag of the file, and passes at 300 ms', async () => {
 
 test('compare changes the type of token in the role of `approles`', async () => {
   const { code, text } = await start('compare --only none,batch --runs 1 --jobs 1 --set duration=1s')
-  expect([code, text]).toEqual([0, expect.stringMatching(/✗ as written.*✓ batch 0 0 any lag.*auth\/approle\/role\/ci /)])
+  expect([code, text]).toEqual([
+    0,
+    expect.stringMatching(/✗ as written.*✓ batch 0 0 any lag.*auth\/approle\/role\/ci /),
+  ])
 })
 
 test('sweep finds that a fourth retry is enough', async () => {

@@ -37,7 +37,10 @@ function repeatRow(row: Row, report: Report): readonly Row[] {
     if (one['hand_over'] !== undefined)
       report(problem([...path, 'hand_over'], 'a job hands over only once: move this request out of `repeat`'))
   // Only the first pass needs `after`, because the later requests of a job must see the awaited write anyway.
-  const later = first.map(({ value: { after: _, ...rest }, path }) => ({ value: rest, path }))
+  const later = first.map((one) => {
+    const { after: _, ...rest } = one.value
+    return { ...one, value: rest }
+  })
   return Array.from({ length: times }, (_, nth) => (nth === 0 ? first : later)).flat()
 }
 

@@ -66,7 +66,8 @@ export function runJob(
   const next = (at: number): void => {
     const template = load.flow[at]
     if (template === undefined) return end(job)
-    if (template.waits !== undefined) return wait(template.waits, () => pauseAndSend(at, template))
+    const { waits } = template
+    if (waits !== undefined && waits.length > 0) return wait(waits, () => pauseAndSend(at, template))
     if (template.after === undefined || takes === null) return pauseAndSend(at, template)
     const since = cluster.now()
     takes.wait((handed) => {

@@ -44,7 +44,8 @@ const QUICK: Micros = milliseconds(50)
 
 /** Folds the steps that differ only in their time, their log position, and a similar duration. */
 export const foldEqualSteps = (steps: readonly StepResult[]): readonly Folded<StepResult>[] =>
-  foldSteps(steps, ({ step: _, at: _at, reply, ...rest }) => {
+  foldSteps(steps, (step) => {
+    const { step: _, at: _at, reply, ...rest } = step
     if (reply === null) return rest
     const { applied: _a, required: _r, operation: _o, body: _b, took, ...shown } = reply
     return [rest, shown, Math.round(Math.log2(Math.max(took, QUICK)))]
