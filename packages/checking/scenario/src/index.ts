@@ -20,6 +20,7 @@ export { DEFAULT_DELAYS } from './schema/scenario-file.ts'
 export { STANDBYS_MAX } from './schema/topology.ts'
 export { formatProblem, type Warn } from './problems/problem.ts'
 export {
+  type FlowRequest,
   type ClientLoad,
   type FaultRow,
   type Given,
@@ -38,7 +39,6 @@ export {
   EXPECT_KEYS,
   listStatedKeys,
   NOTHING_EXPECTED,
-  type FlowRequest,
   type ReplyExpectation,
   type RequestTemplate,
 } from './model/request-template.ts'

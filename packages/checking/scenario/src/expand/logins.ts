@@ -5,7 +5,7 @@ import { closestMatch } from '../problems/closest-match.ts'
 import { problem } from '../problems/problem.ts'
 import { escapeObject, escapePlaceholders } from '../schema/placeholders.ts'
 import { TOKEN_WORDS } from '../schema/request.ts'
-import { readRoleCredentials } from './approles.ts'
+import { readRoleCredentials } from '../schema/approle-requests.ts'
 import { isRequestRow, listMappings, type Report, type Row } from './rows.ts'
 
 /** A user's name is cut to this length in the name of its token, so that a number still fits into a saved name. */

@@ -4,8 +4,8 @@
  */
 
 import { MICROS_PER_SECOND, sumBy } from '@fourtwelve/protocol'
-import type { FlowRequest, Save } from './request-template.ts'
-import type { ClientLoad } from './scenario.ts'
+import type { Save } from './request-template.ts'
+import type { FlowRequest, ClientLoad } from './scenario.ts'
 
 /**
  * Returns the name of the hand-over that a client's jobs wait for (the `after` in its flow), or undefined if they wait

@@ -1,8 +1,7 @@
 /** The requests of a flow that have their own `mitigation` or `retry`. */
 
-import type { FlowRequest } from './request-template.ts'
 import { countStatedRetries, statesRetry, type Sender } from './retry-override.ts'
-import type { ClientLoad, RetryOverride } from './scenario.ts'
+import type { FlowRequest, ClientLoad, RetryOverride } from './scenario.ts'
 
 export const hasOwnPolicy = ({ mitigation, retry }: FlowRequest): boolean =>
   mitigation !== undefined || retry !== undefined

@@ -2,9 +2,7 @@
  * A request in a scenario: `${name}` is replaced by a saved value. `path` has no `/v1/`.
  */
 
-import type { ClientPreset } from '@fourtwelve/client'
-import type { ClusterName, ForwardCause, JsonObject, JsonValue, Method, Micros, NodeId } from '@fourtwelve/protocol'
-import type { LeaderRole, RetryOverride, WaitStep } from './scenario.ts'
+import type { ForwardCause, JsonObject, JsonValue, Method, Micros, NodeId } from '@fourtwelve/protocol'
 
 export interface RequestTemplate {
   readonly method: Method
@@ -42,32 +40,6 @@ export const ROOT_WRITE: Omit<RequestTemplate, 'path' | 'body'> = {
   remoteAddress: null,
   save: [],
   expect: null,
-}
-
-export interface FlowRequest extends RequestTemplate {
-  /** The cluster that receives the request, or null for the client's own cluster. */
-  readonly cluster: ClusterName | null
-  /** The node that receives the request, or null to let the client's routing choose. */
-  readonly node: NodeId | null
-  /**
-   * If the file names a role such as `standby`, `node` is the node that has this role at the start. Each attempt goes to
-   * the node that has the role at that moment. The role has no effect if `node` is null.
-   */
-  readonly role?: LeaderRole
-  /** Each `wait_until` before the request, with any `wait` before those. They come before `pause`. */
-  readonly waits?: readonly WaitStep[]
-  /** Replaces the client's preset and its `retry`. */
-  readonly mitigation?: ClientPreset
-  /** Replaces the client's `retry`. */
-  readonly retry?: RetryOverride
-  /** How long the job waits before it sends the request. If the file lists several pauses, this is the shortest. */
-  readonly pause: Micros
-  /** If the file lists several pauses, these are their differences from `pause`. Each job adds one of them. */
-  readonly longerPauses?: readonly Micros[] | undefined
-  /** The name under which other jobs wait for this write. */
-  readonly handOver?: string | undefined
-  /** The hand-over that the job waits for, before the pause. */
-  readonly after?: string | undefined
 }
 
 type TokenChoice =

@@ -7,7 +7,7 @@ import type { ClientPreset, ProgramName } from '@fourtwelve/client'
 import type { Distribution, Fault, LagPlan, Topology } from '@fourtwelve/runtime-contract'
 import type { ClusterName, JsonObject, LinkId, Micros, NodeId, ServerConfig } from '@fourtwelve/protocol'
 import type { Threshold, CountCondition } from './metric-expression.ts'
-import type { FlowRequest, RequestTemplate } from './request-template.ts'
+import type { RequestTemplate } from './request-template.ts'
 import type { ScheduledJob } from './scheduled-job.ts'
 
 export interface Scenario {
@@ -216,6 +216,32 @@ export type WaitStep =
   | { readonly kind: 'wait-until-applied'; readonly node: NodeId | LeaderRole; readonly note: string | null }
   /** Waits until this node is active, or any node of the first cluster if `node` is null. */
   | { readonly kind: 'wait-until-active'; readonly node: NodeId | null; readonly note: string | null }
+
+export interface FlowRequest extends RequestTemplate {
+  /** The cluster that receives the request, or null for the client's own cluster. */
+  readonly cluster: ClusterName | null
+  /** The node that receives the request, or null to let the client's routing choose. */
+  readonly node: NodeId | null
+  /**
+   * If the file names a role such as `standby`, `node` is the node that has this role at the start. Each attempt goes
+   * to the node that has the role at that moment. The role has no effect if `node` is null.
+   */
+  readonly role?: LeaderRole
+  /** Each `wait_until` before the request, with any `wait` before those. They come before `pause`. */
+  readonly waits?: readonly WaitStep[]
+  /** Replaces the client's preset and its `retry`. */
+  readonly mitigation?: ClientPreset
+  /** Replaces the client's `retry`. */
+  readonly retry?: RetryOverride
+  /** How long the job waits before it sends the request. If the file lists several pauses, this is the shortest. */
+  readonly pause: Micros
+  /** If the file lists several pauses, these are their differences from `pause`. Each job adds one of them. */
+  readonly longerPauses?: readonly Micros[] | undefined
+  /** The name under which other jobs wait for this write. */
+  readonly handOver?: string | undefined
+  /** The hand-over that the job waits for, before the pause. */
+  readonly after?: string | undefined
+}
 
 /** Sessions that repeat the same flow of requests. */
 export interface ClientLoad {

@@ -4,9 +4,8 @@ import type { ClientPolicy } from '@fourtwelve/client'
 import { activeNode, type Cluster } from '@fourtwelve/runtime-contract'
 import { clusterOf, getOrCreate, type ClusterName, type Dialect, type NodeId } from '@fourtwelve/protocol'
 import { findSender, hasOwnPolicy } from '../model/request-policy.ts'
-import type { FlowRequest } from '../model/request-template.ts'
 import { resolvePolicy, type Sender } from '../model/retry-override.ts'
-import type { ClientLoad } from '../model/scenario.ts'
+import type { FlowRequest, ClientLoad } from '../model/scenario.ts'
 import { createMemory, createSession, type Session, type SessionMemory } from '../requests/operation.ts'
 
 export interface RoutedSession {

@@ -2,8 +2,7 @@
 
 import { micros, nodeId, type Micros, type NodeId } from '@fourtwelve/protocol'
 import { z } from 'zod'
-import type { FlowRequest } from '../model/request-template.ts'
-import { LEADER_ROLES, type LeaderRole, type WaitStep } from '../model/scenario.ts'
+import { type FlowRequest, LEADER_ROLES, type LeaderRole, type WaitStep } from '../model/scenario.ts'
 import type { SchemaContext } from './context.ts'
 import { FAULT_STEP_KEYS } from './faults.ts'
 import { identifier } from './names.ts'

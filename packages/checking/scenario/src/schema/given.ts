@@ -2,7 +2,7 @@
 
 import { z } from 'zod'
 import type { JsonObject } from '@fourtwelve/protocol'
-import { APPROLE_MOUNT_REQUEST, expandRole } from '../expand/approles.ts'
+import { APPROLE_MOUNT_REQUEST, expandRole } from './approle-requests.ts'
 import type { SchemaContext } from './context.ts'
 import type { Given } from '../model/scenario.ts'
 import type { RequestTemplate } from '../model/request-template.ts'

@@ -42,13 +42,13 @@ export const needsAttention = (step: StepResult): boolean =>
 /** Durations below this one count as equal, because those of a live run always differ a little. */
 const QUICK: Micros = milliseconds(50)
 
-/** Folds the steps that differ only in their time, their log position, and a similar duration. */
+/** Folds the steps that differ only in their time, their log position, and a duration within a factor of two. */
 export const foldEqualSteps = (steps: readonly StepResult[]): readonly Folded<StepResult>[] =>
   foldSteps(steps, (step) => {
     const { step: _, at: _at, reply, ...rest } = step
     if (reply === null) return rest
     const { applied: _a, required: _r, operation: _o, body: _b, took, ...shown } = reply
-    return [rest, shown, Math.round(Math.log2(Math.max(took, QUICK)))]
+    return [rest, shown, Math.clz32(took / QUICK)]
   })
 
 /**

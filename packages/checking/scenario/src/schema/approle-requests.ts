@@ -1,7 +1,7 @@
 /** Expands `given.approles` into the requests that create the roles. */
 
 import type { JsonObject } from '@fourtwelve/protocol'
-import { escapePlaceholders, escapeObject } from '../schema/placeholders.ts'
+import { escapePlaceholders, escapeObject } from './placeholders.ts'
 
 export const APPROLE_MOUNT_REQUEST: JsonObject = { post: 'sys/auth/approle', body: { type: 'approle' } }
 
