@@ -6,7 +6,7 @@ import { isPlaceholder, type Mask } from '../masking/mask.ts'
 import { digestResult } from '../masking/same-result.ts'
 import { loadSavedSource, type LoadedDefinition, type Source, type SourceFlags } from './source.ts'
 
-export interface SavedSource {
+interface SavedSource {
   readonly source: Source
   readonly flags: SourceFlags
 }

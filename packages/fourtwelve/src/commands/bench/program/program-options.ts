@@ -43,7 +43,10 @@ export const DEFAULT_BALANCER: BalancerMode = 'worst-case'
 export const listProgramOptions = (): readonly Option[] =>
   [
     new Option('--config <file>', 'the cluster and its data, as for exec'),
-    new Option('--setup <command>', 'a shell command that prepares the data once, as for exec').argParser(readCommand),
+    new Option(
+      '--setup <command>',
+      'a shell command that prepares the data once, as for exec; reports leave it out',
+    ).argParser(readCommand),
     dialectOption(),
     new Option(
       '--balancer <mode>',
