@@ -135,10 +135,7 @@ describe('a row of `faults`', () => {
       '{ at: 1s, do: kill, target: n0->n1 }',
       '9:33: faults.0.target: unknown node "n0->n1": the nodes are n0 to n2 (`topology.standbys` is 2)',
     ],
-    [
-      '{ at: 1s, do: cut, target: n1 }',
-      'faults.0.target: must be a link such as n0->n1 or active->n1, or random, not "n1" (did you mean "active->n1"?)',
-    ],
+    ['{ at: 1s, do: cut, target: n1 }', 'faults.0.target: write `target: active->n1`'],
     ['{ at: 1s, do: cut, target: n0->activ }', '(did you mean "n0->active"?)'],
     [
       '{ at: 1s, do: cut, target: n0->n7 }',
@@ -229,14 +226,8 @@ describe('a fault as a step', () => {
     ['{ slow_disk: { by: 1s } }', '4:18: steps.0.slow_disk.node: missing'],
     ['{ slow_disk: { node: n1, by: -1s } }', '4:34: steps.0.slow_disk.by: must not be negative: -1s'],
     ['{ kill: n0, one_way: true }', '4:17: steps.0: unknown key "one_way": use kill, loses, for, note'],
-    [
-      '{ get: sys/health, node: leader }',
-      '4:30: steps.0.node: must be a node such as n0, or one of active, standby, not "leader"',
-    ],
-    [
-      '{ get: sys/health, node: random }',
-      '4:30: steps.0.node: must be a node such as n0, or one of active, standby, not "random"',
-    ],
+    ['{ get: sys/health, node: leader }', '4:30: steps.0.node: write `node: active`'],
+    ['{ get: sys/health, node: random }', '4:30: steps.0.node: name a node, or remove `node`'],
     [
       '{ wait_until: active, node: active }',
       '4:33: steps.0.node: unknown node "active": the nodes are n0 to n2 (`topology.standbys` is 2)',
@@ -264,7 +255,7 @@ describe('`crash` is another name for `kill`', () => {
 
   test.each([
     ['{ crash: activ }', 'steps.0.crash: '],
-    ['{ crash: n1, kill: n2 }', 'unknown key "kill"'],
+    ['{ crash: n1, kill: n2 }', 'unknown key "crash"'],
   ])('but %s is refused', (step, words) => {
     expect(problemLines(`question: q\ntopology: { standbys: 2 }\nsteps: [${step}]`).join()).toContain(words)
   })

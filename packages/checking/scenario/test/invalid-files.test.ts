@@ -1,16 +1,12 @@
-import { DISTRIBUTIONS, FAULT_NAMES } from '@fourtwelve/runtime-contract'
+import { DISTRIBUTIONS } from '@fourtwelve/runtime-contract'
 import { describe, expect, test } from 'vitest'
 import { LEAST, problemLines } from './read-valid-file.ts'
 
-const FAULT_STEPS = FAULT_NAMES.map((name) => name.replaceAll('-', '_')).join(', ')
 const DISTRIBUTION_NAMES = Object.keys(DISTRIBUTIONS).join(', ')
 
 /** Lines that are added to a minimal scenario (from line 6 on), and the expected errors. */
 const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
-  [
-    'nodez: 1',
-    'f.yaml:6:1: unknown key "nodez": use version, name, question, answer, dialect, seed, duration, cooldown, topology, lag, network, disk, server, runtime, crypto, skip_idle_time, given, values, steps, clients, faults, expect, client, can_change, balancing, active_busy, cores, platform',
-  ],
+  ['nodez: 1', 'f.yaml:6:1: unknown key "nodez": the nearest keys are name, cores, answer, cooldown'],
   ['sede: 1', 'f.yaml:6:1: unknown key "sede" (did you mean "seed"?)'],
   ['seed: 1.5', 'f.yaml:6:7: seed: must be an integer, not 1.5'],
   ['seed: -1', 'f.yaml:6:7: seed: must be at least 0, not -1'],
@@ -18,7 +14,7 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   ['answer: 412', 'f.yaml:6:9: answer: must be text, not 412: add quotes'],
   ['answer:', 'f.yaml:6:8: answer: must be text, not empty'],
   ['crypto: rael', 'f.yaml:6:9: crypto: unknown value "rael" (did you mean "real"?)'],
-  ['topology: 3', 'f.yaml:6:11: topology: must be a mapping, not 3'],
+  ['topology: 3', 'f.yaml:6:11: topology: write `topology: { standbys: 2 }`, which does not count the active node'],
   ['topology: { standbys: 99 }', 'f.yaml:6:23: topology.standbys: must be at most 15, not 99'],
   ['topology:\n  standbyz: 3', 'f.yaml:7:3: topology: unknown key "standbyz" (did you mean "standbys"?)'],
   // Durations
@@ -121,7 +117,7 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
     'f.yaml:6:74: given.requests.1.put: no earlier request saves "other": use root, t',
   ],
   ['given: { users: { alice: { policies: [a] } } }', 'f.yaml:6:26: given.users.alice.password: missing'],
-  ['given: { policies: { a: { path: x } } }', 'f.yaml:6:25: given.policies.a: must be text, not a mapping'],
+  ['given: { policies: { a: [x] } }', 'f.yaml:6:25: given.policies.a: must be text, not a list'],
   [
     'given: { secrets: { /v1/secret/data/a: {} } }',
     'f.yaml:6:21: given.secrets: invalid key "/v1/secret/data/a": must not start with "/" or "v1/" (did you mean "secret/data/a"?)',
@@ -142,15 +138,14 @@ const CASES: readonly (readonly [added: string, ...lines: string[]])[] = [
   [
     'duration: 1s\nclients:\n  - { name: a, sessions: 1, arrival: { rat: 5/s }, routing: n7, flow: [{ get: x, noed: n1 }, { get: x, node: n2 }] }',
     'f.yaml:8:38: clients.0.arrival: unknown key "rat" (did you mean "rate"?)',
-    'f.yaml:8:61: clients.0.routing: unknown node "n7": the nodes are n0 and n1 (`topology.standbys` is 1)',
+    'f.yaml:8:61: clients.0.routing: unknown node "n7": the nodes are n0 and n1, so add `topology: { standbys: 7 }`',
     'f.yaml:8:82: clients.0.flow.0: unknown key "noed" (did you mean "node"?)',
-    'f.yaml:8:110: clients.0.flow.1.node: unknown node "n2": the nodes are n0 and n1 (`topology.standbys` is 1)',
   ],
   [
     'duration: 1s\nclients:\n  - { name: a, sessions: 1, arrival: { rate: 5/day }, flow: [{ wait: 1s }] }\n  - { sessions: 1, flow: [{ get: x }] }',
     'f.yaml:8:46: clients.0.arrival.rate: must be a rate such as 200/s, 10/min or 30/h, not "5/day"',
+    'f.yaml:9:5: clients.1.arrival: missing: add `arrival: { rate: 10/s }`, or `arrival: once`',
     'f.yaml:9:5: clients.1.name: missing',
-    'f.yaml:9:5: clients.1.arrival: missing',
   ],
   [
     'duration: 1s\nclients:\n  - &a { name: a, sessions: 1, arrival: once, flow: [{ get: x }] }\n  - *a',
@@ -225,17 +220,10 @@ describe('an error has a line, a column and an explanation', () => {
   })
 
   const STEP_CASES: readonly (readonly [step: string, ...lines: string[]])[] = [
-    [
-      '5',
-      `: must be a mapping with one of get, list, post, put, patch, delete, login, wait, wait_until, ${FAULT_STEPS}, steps`,
-    ],
-    [
-      '{ node: n1 }',
-      `: must have one of get, list, post, put, patch, delete, login, wait, wait_until, ${FAULT_STEPS}, steps`,
-    ],
+    ['5', ': must be a mapping with a key such as get, list, post, put, patch, delete, login, wait, wait_until, lag'],
+    ['{ node: n1 }', ': must have a key such as get, list, post, put, patch, delete, login, wait, wait_until, lag'],
     ['{ gett: x, node: n1 }', ': unknown key "gett" (did you mean "get"?)'],
     ['{ get: x, put: y, node: n0 }', ': `get` and `put` exclude each other: remove one'],
-    ['{ wait: 5s, get: y, node: n0 }', ': `get` and `wait` exclude each other: remove one'],
   ]
   test.each(STEP_CASES)('the step %s', (step, ...texts) => {
     const lines = texts.map((text) => `f.yaml:3:5: steps.0${text}`)
@@ -264,7 +252,7 @@ steps:
       'f.yaml:6:11: steps.2.node: unknown node "n9": the nodes are n0 and n1 (`topology.standbys` is 1)',
       'f.yaml:7:15: steps.2.expect: unknown key "stauts" (did you mean "status"?)',
       'f.yaml:8:21: steps.3.node: unknown node "N1": the nodes are n0 and n1 (`topology.standbys` is 1) (did you mean "n1"?)',
-      'f.yaml:8:33: steps.3.expect: must be a status or a mapping, such as {status: [200, 412]}',
+      'f.yaml:8:33: steps.3.expect: write `expect: { status: [200] }`',
       'f.yaml:9:12: steps.4.get: must not contain "?": use `query: {key: value}`',
       'f.yaml:9:25: steps.4.node: unknown node "node1": the nodes are n0 and n1 (`topology.standbys` is 1) (did you mean "n1"?)',
       'f.yaml:9:40: steps.4.expect: must be at least 100, not 20',

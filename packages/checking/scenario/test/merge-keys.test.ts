@@ -72,7 +72,7 @@ describe('a merge key', () => {
     expect(problemLines(`${CLIENTS.replace('max: 1', 'max: -1')}    arrival: 7`)).toEqual([
       'f.yaml:6:19: clients.0.retry.max: must be at least 0, not -1',
       'f.yaml:6:19: clients.1.retry.max: must be at least 0, not -1',
-      expect.stringContaining('f.yaml:10:14: clients.1.arrival: must be once'),
+      expect.stringContaining('f.yaml:10:14: clients.1.arrival: write `arrival: { rate: 7/s }`'),
     ])
   })
 

@@ -8,7 +8,7 @@ const withClient = (keys: string, request: string = ''): string =>
 describe('a key that belongs elsewhere', () => {
   test('is reported at its line', () => {
     expect(problemLines(`${LEAST}standbys: 2`)).toEqual([
-      'f.yaml:6:1: unknown key "standbys": move it to `topology.standbys`',
+      'f.yaml:6:1: unknown key "standbys": write `topology: { standbys: 2 }`',
     ])
   })
 
@@ -28,7 +28,7 @@ describe('a key that belongs elsewhere', () => {
     [withClient('expect: 200'), 'move it to `clients.0.flow.N.expect`'],
     [withClient('expect: { thresholds: {} }'), 'move it to the top level'],
     [withClient('', 'routing: random'), 'move it to `clients.0.routing`'],
-    [withClient('', 'status: 200'), 'move it to `clients.0.flow.0.expect.status`'],
+    [withClient('', 'within: 1s'), 'move it to `clients.0.flow.0.expect.within`'],
     [
       withClient('', 'policies: [a]'),
       'move it to `given.users.NAME.policies` or `given.approles.NAME.policies`, or put it into `body`',
@@ -64,12 +64,14 @@ describe('a key that belongs elsewhere', () => {
 })
 
 describe('the keys that only `import` writes', () => {
-  test.each([`${LEAST}zzzzz: 1`, withClient('zzzzz: 1'), `${LEAST}jobs: 3`, `${LEAST}http_412: 3`])(
+  test.each([`${LEAST}lag_list: 1`, withClient('observed_jobs_a_day: 1'), `${LEAST}jobs: 3`, `${LEAST}http_412: 3`])(
     'are not offered: %#',
     (text) => {
       const [problem] = problemLines(text)
-      expect(problem).toMatch(/: use .*name, /)
-      expect(problem).not.toMatch(/active_address|guessed|observed|lag_errors|unsimulated_reads|lag_samples/)
+      expect(problem).toMatch(/: the nearest keys are /)
+      expect(problem?.split('nearest')[1]).not.toMatch(
+        /active_address|guessed|observed|lag_errors|unsimulated_reads|lag_samples/,
+      )
     },
   )
 

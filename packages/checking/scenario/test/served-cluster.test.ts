@@ -95,10 +95,7 @@ describe('the configuration file of `serve`', () => {
       FILE.replace('new_token]', 'old_token]'),
       'c.yaml:4:31: replication.allow_forwarding_via_token: must be "" or new_token, not ["old_token"]',
     ],
-    [
-      'service_time: { read: 1ms }',
-      'c.yaml:1:1: unknown key "service_time": use dialect, standbys, clusters, lag, given, replication, disable_performance_standby, listener, disable_standby_reads, disable_ssct_tokens, switches, default_lease_ttl, max_lease_ttl, max_request_duration, election_timeout, enable_unauthenticated_access, max_writes_per_second, allow_audit_log_prefixing, enable_response_header_hostname, enable_response_header_raft_node_id, version',
-    ],
+    ['service_time: { read: 1ms }', 'c.yaml:1:1: unknown key "service_time": the nearest keys are '],
     ['standbys: 99', 'c.yaml:1:11: standbys: must be at most 15, not 99'],
     ['a: [', 'c.yaml:1:'],
   ])('is invalid with file, line and column: %#', (text, words) => {

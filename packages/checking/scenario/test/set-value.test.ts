@@ -73,7 +73,7 @@ describe('an invalid --set', () => {
     [['standbys', '99'], '--set standbys=99: topology.standbys: must be at most 15, not 99'],
     [
       ['steps.0.node', 'n9'],
-      '--set steps.0.node=n9: steps.0.node: unknown node "n9": the nodes are n0 and n1 (`topology.standbys` is 1)',
+      '--set steps.0.node=n9: steps.0.node: unknown node "n9": the nodes are n0 and n1, so add `topology: { standbys: 9 }`',
     ],
     [['steps.5.node', 'n1'], '--set steps.5.node=n1: no item 5 in steps, which has 1'],
     [

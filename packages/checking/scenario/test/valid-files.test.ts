@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { DEFAULT_SERVER_CONFIG, micros, milliseconds, seconds, SWITCHES } from '@fourtwelve/protocol'
-import { parseScenario, ROOT_WRITE, STARTER_SCENARIO } from '@fourtwelve/scenario'
+import { scenarioJsonSchema, parseScenario, ROOT_WRITE, STARTER_SCENARIO } from '@fourtwelve/scenario'
 import { goodScenario, LEAST } from './read-valid-file.ts'
 
 const constant = (value: number): object => ({
@@ -372,9 +372,16 @@ describe('the starter scenario', () => {
   })
 
   test('has a comment for every key', () => {
-    const problem = parseScenario(`${STARTER_SCENARIO}zzzzzzzzzzzzzzzz: 1\n`, { file: 'f' })
-    const message = 'problems' in problem ? (problem.problems[0]?.message ?? '') : ''
-    const keys = message.replace(/^.*: use /, '').split(', ')
+    const imported = [
+      'active_address',
+      'helm_key',
+      'guessed',
+      'observed',
+      'lag_errors',
+      'unsimulated_reads',
+      'lag_samples',
+    ]
+    const keys = Object.keys(scenarioJsonSchema().properties).filter((key) => !imported.includes(key))
     expect(keys).toContain('question')
     const lines = STARTER_SCENARIO.split('\n')
     for (const key of keys) {

@@ -14,7 +14,9 @@ import {
   type VaultReply,
 } from '@fourtwelve/protocol'
 import type { OperationEnd } from '../requests/operation.ts'
-import { acceptsErrors, type BodyExpectation, type ReplyExpectation } from '../model/request-template.ts'
+import { acceptsErrors, type BodyExpectation, type BodyPath, type ReplyExpectation } from '../model/request-template.ts'
+import { flattenFields, readExists } from '../model/body-fields.ts'
+import { formatValue } from '../problems/format-value.ts'
 import { valueAt } from '../requests/request.ts'
 import { testPattern } from './patterns.ts'
 
@@ -118,8 +120,32 @@ function checkBody(item: BodyExpectation, body: VaultReply['body'], source: Sour
       return isMatch ? [] : [`${expected}, got ${real === textOf(value) ? '' : 'a credential that is shown as '}${got}`]
     }
     case 'equal':
-      return isEqualJson(item.to, value) ? [] : [`expected ${where} to be ${JSON.stringify(item.to)}, got ${got}`]
+      return isEqualJson(item.to, value)
+        ? []
+        : [
+            `expected ${where} to be ${JSON.stringify(item.to)}, ${explainOtherPath(item.path, item.to, body) ?? `got ${got}`}`,
+          ]
   }
+}
+
+/**
+ * Returns the correction if the response has all the expected values, but also has more fields, or has the values
+ * inside the `data` of a KV secret.
+ */
+function explainOtherPath(path: BodyPath, wanted: JsonValue, body: VaultReply['body']): string | null {
+  const isMet = ([name, value]: readonly [string, JsonValue]): boolean => {
+    const real = valueAt(body, name.split('.')) ?? null
+    return real !== null && (readExists(value) ?? isEqualJson(value, real))
+  }
+  const where = path.join('.')
+  const mayBeInSecret = where === 'data' || valueAt(body, path) === undefined
+  for (const prefix of mayBeInSecret ? ['', 'data.', 'data.data.'] : ['']) {
+    const fields = flattenFields(wanted, prefix + where)
+    if (!fields.every(isMet)) continue
+    const reason = prefix === '' ? 'it has more fields' : `the response has that in ${prefix}${where}`
+    return `but ${reason}: write \`body: ${formatValue(Object.fromEntries(fields))}\``
+  }
+  return null
 }
 
 const textOf = (value: JsonValue): string => (typeof value === 'string' ? value : JSON.stringify(value))

@@ -5,7 +5,7 @@
 
 import { explainUnknownUnit, formatDuration, micros, parseDuration } from '@fourtwelve/protocol'
 import { isMetricName, METRIC_NAMES, METRICS, type MetricKind, type MetricName } from './metrics.ts'
-import { closestMatch } from '../problems/closest-match.ts'
+import { closestMatch, listNearest } from '../problems/closest-match.ts'
 
 export interface MetricReference {
   readonly name: MetricName
@@ -99,7 +99,7 @@ export function parseMetricReference(text: string): MetricReference | Expression
   if (!isMetricName(name)) {
     const suggestion = closestMatch(name, METRIC_NAMES)
     return fail(
-      `unknown metric "${name}"${suggestion === null ? `: use one of ${METRIC_NAMES.join(', ')}` : ''}`,
+      `unknown metric "${name}"${suggestion === null ? `: ${listNearest(name, METRIC_NAMES, 'metrics')}` : ''}`,
       suggestion,
     )
   }

@@ -151,6 +151,8 @@ export const sumPlannedTime = ({ duration, steps }: Scenario): number =>
     sumBy(steps, (step) => (step.kind === 'wait' ? step.for : 0)),
   )
 
+export const MISSING_DURATION = 'missing: clients need a duration, such as 60s'
+
 function runLength(scenario: Scenario): Finding[] {
   const { duration, clients } = scenario
   if (sumPlannedTime(scenario) > PLANNED_DAYS_MAX * 86_400e6) {
@@ -158,7 +160,7 @@ function runLength(scenario: Scenario): Finding[] {
     return [problem([key], `the run takes longer than the limit of ${PLANNED_DAYS_MAX} days: shorten it`)]
   }
   if (duration === null) {
-    return clients.length === 0 ? [] : [problem(['duration'], 'missing: clients need a duration, such as 60s')]
+    return clients.length === 0 ? [] : [problem(['duration'], MISSING_DURATION)]
   }
   return [...tooManyFlows(scenario, duration), ...lateFaults(scenario, duration)]
 }

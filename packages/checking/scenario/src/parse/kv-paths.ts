@@ -6,7 +6,8 @@ import type { Scenario } from '../model/scenario.ts'
 import type { Finding } from '../problems/problem.ts'
 
 /** Matches the valid paths of a KV version 2 mount, and those with a placeholder in their first segment. */
-const VALID_KEY = /^\/*(?:(?:data|(?:detailed-)?metadata|subkeys|(?:un)?delete|destroy)(?:\/|$)|config\/?$|[^/]*\$)/
+export const VALID_KEY: RegExp =
+  /^\/*(?:(?:data|(?:detailed-)?metadata|subkeys|(?:un)?delete|destroy)(?:\/|$)|config\/?$|[^/]*\$)/
 
 /** Lists the mounts that have KV version 2 whenever they exist, whatever the order of the writes. */
 function listVersionedMounts(writes: readonly Pick<RequestTemplate, 'path' | 'body'>[]): readonly string[] {

@@ -22,6 +22,28 @@ export function closestMatch(word: string, candidates: readonly string[]): strin
   return nearest
 }
 
+/** An error lists all choices if there are at most this many, and otherwise only a few similar ones. */
+const LISTED_MAX = 6
+const NEAREST_COUNT = 4
+
+/** Returns advice such as `use min, max`, or `the nearest keys are ...` if there are too many choices to list. */
+export function listNearest(word: string, choices: readonly string[], noun: string): string {
+  if (choices.length <= LISTED_MAX) return `use ${choices.join(', ')}`
+  const plain = normalize(word.slice(0, LONGEST_WORD))
+  const measure = (choice: string): number => {
+    const sharesWord =
+      plain.split('_').some((part) => part.length > 2 && choice.includes(part)) || plain.includes(choice)
+    return editDistance(plain, choice) / Math.max(plain.length, choice.length) - Number(sharesWord)
+  }
+  const nearest = choices
+    .map((choice) => ({ choice, distance: measure(choice) }))
+    .toSorted((a, b) => a.distance - b.distance)
+  return `the nearest ${noun} are ${nearest
+    .slice(0, NEAREST_COUNT)
+    .map(({ choice }) => choice)
+    .join(', ')}`
+}
+
 const normalize = (word: string): string => word.toLowerCase().replaceAll('-', '_')
 
 /** Damerau-Levenshtein distance: characters inserted, removed, replaced, or swapped with the next. */

@@ -5,6 +5,7 @@ import { z } from 'zod'
 import { duration } from './durations.ts'
 import { nodeName } from './names.ts'
 import type { SchemaContext } from './context.ts'
+import { readExists } from '../model/body-fields.ts'
 import { closestMatch } from '../problems/closest-match.ts'
 import { union } from './union.ts'
 import { NOTHING_EXPECTED, type BodyExpectation, type ReplyExpectation } from '../model/request-template.ts'
@@ -105,8 +106,7 @@ const pattern: z.ZodType<string> = z
 
 function bodyExpectation(dotted: string, wanted: JsonValue): BodyExpectation {
   const path = dotted.split('.')
-  if (isMapping(wanted) && typeof wanted['exists'] === 'boolean' && Object.keys(wanted).length === 1) {
-    return { path, is: wanted['exists'] ? 'present' : 'absent' }
-  }
+  const exists = readExists(wanted)
+  if (exists !== undefined) return { path, is: exists ? 'present' : 'absent' }
   return { path, is: 'equal', to: wanted }
 }

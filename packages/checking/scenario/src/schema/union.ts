@@ -67,6 +67,9 @@ export function unionByTag<T>(key: string, members: Readonly<Record<string, z.Zo
   })
 }
 
+/** An error lists only the first kinds of a longer union, which are the common ones. */
+const KINDS_LISTED_MAX = 10
+
 /**
  * Returns a union of mappings that differ by their keys, such as `wait` and `get`. `misplaced` has the error for each
  * key that is valid only elsewhere in a file.
@@ -77,7 +80,7 @@ export function unionByKey<T>(
 ): z.ZodType<T> {
   const keys = Object.keys(members)
   return union([...new Set(Object.values(members))], (value) => {
-    const list = `one of ${keys.join(', ')}`
+    const list = `${keys.length > KINDS_LISTED_MAX ? 'a key such as' : 'one of'} ${keys.slice(0, KINDS_LISTED_MAX).join(', ')}`
     if (!isMapping(value)) return { error: `must be a mapping with ${list}` }
     for (const [key, error] of Object.entries(misplaced)) if (Object.hasOwn(value, key)) return { error }
     const [first, second] = keys.filter((key) => Object.hasOwn(value, key))

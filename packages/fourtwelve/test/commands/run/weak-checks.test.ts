@@ -32,7 +32,7 @@ test.each([
 })
 
 test.each([
-  ['expect: { failed_jobs: [count==0] }', 'arrival: once', 'move it to `expect.thresholds.failed_jobs`'],
+  ['expect: { failed_jobs: [count==0] }', 'arrival: once', 'write `thresholds: { failed_jobs: [count==0] }`'],
   ['', 'arrival: once, retry: { min_wait: 1s }', 'did you mean "min"'],
 ])('with %j and %j, the error says: %s', async (keys, client, fix) => {
   expect((await runOn(writeLogins(`duration: 1s\n${keys}`, client), 'run')).err).toContain(fix)
