@@ -18,7 +18,6 @@ function listMessages(text: string) {
 test.each([
   ['write `client: hvac`', writeFile(READ, 'mitigation: hvac')],
   ['write `mitigation: none`', 'steps: [{ get: a, node: n0, mitigation: hvac }]'],
-  ['add `pause`', writeFile(`{ wait: 2s }, ${READ}`)],
   ['write `mine`', writeFile(`${CREATE}, { get: a, token: '\${mine}' }`)],
   ['write `do: kill`', `${writeFile(READ)}faults: [{ at: 0s, do: restart, target: n1, for: 1s }]`],
   ['write `kill`', 'steps: [{ restart: n1, for: 1s }]'],

@@ -10,12 +10,15 @@ export interface Bundle {
   readonly files: readonly string[]
 }
 
-/** This Vite plugin removes the descriptions of scenario keys, which only the JSON Schema and the manual show. */
+/** This Vite plugin removes the descriptions and patterns of scenario keys, which serve only the JSON Schema. */
 const withoutKeyDescriptions: Plugin = {
   name: 'without-key-descriptions',
   transform: {
     filter: { id: /scenario.dist.schema./ },
-    handler: (code) => code.replaceAll(/\.describe\((?:'(?:[^'\\\n]|\\.)*'|"[^"\\\n]*")\)/g, ''),
+    handler: (code) =>
+      code
+        .replaceAll(/\.describe\((?:'(?:[^'\\\n]|\\.)*'|"[^"\\\n]*"|`[^`\\\n]*`)\)/g, '')
+        .replaceAll(/^ *\.meta\(\{.*\}\)$/gm, ''),
   },
 }
 
@@ -42,6 +45,25 @@ const withoutFaultHelp: Plugin = {
   transform: { filter: { id: /contract.dist.fault-catalog\.js/ }, handler: emptyHelp },
 }
 
+/**
+ * This Vite plugin removes the advice on how to correct a scenario file, and the warnings about a valid one. No page has
+ * an editor, and a page still reports every error, in general words.
+ */
+const withoutAdvice: Plugin = {
+  name: 'without-advice',
+  transform: {
+    filter: { id: /scenario.dist.parse.(?:parse-scenario|validate-text|yaml-source)\.js/ },
+    handler: (code) =>
+      code
+        .replace('correct: correctGuesses,', '')
+        .replace('[findRetryWarnings, ', '[')
+        .replace(/explainMisplacedKey\([^)]*\)/, 'finding.message')
+        .replace('explainYamlError(error)', 'error.message')
+        .replace('explainLine(line) ?? message', 'message')
+        .replace('warn === undefined', 'true'),
+  },
+}
+
 /** This Vite plugin removes the writer of the library `yaml`, because the pages only read YAML. */
 const withoutYamlWriter: Plugin = {
   name: 'without-yaml-writer',
@@ -54,7 +76,8 @@ const withoutYamlWriter: Plugin = {
 /**
  * This Vite plugin removes zod's conversion to JSON Schema, which only the command `schema` uses, and deprecated
  * methods such as `z.string().email()`, which keep the checks of all string formats in a bundle. It also removes zod's
- * intersections, which no schema has, and its compiler, because the pages' Content Security Policy forbids its code.
+ * intersections and its support for cycles, which no schema has, and its compiler, because the pages' Content Security
+ * Policy forbids its code. Its English messages and getters such as `minLength` are unused too.
  */
 const withoutUnusedZod: Plugin = {
   name: 'without-unused-zod',
@@ -65,6 +88,9 @@ const withoutUnusedZod: Plugin = {
         .replaceAll(/^ {4}\w+\(params\) \{\n *return this\.check\(core\._\w+\(Zod\w+, params\)\);\n {4}\},$/gm, '')
         .replaceAll(/^ *inst\._zod\.processJSONSchema = .*;$/gm, '')
         .replace('return intersection(this, arg);', '')
+        .replace('core.config(en());', ';')
+        .replaceAll('processors.aggregateChecks(inst)', '({})')
+        .replace('core.config({ memoizer: core.memoizer() });', ';')
         .replace('core.$ZodObjectJIT.init', 'core.$$ZodObject.init')
         .replaceAll(/create\w*JSONSchemaMethod\(this, [^)]*\)/g, 'undefined'),
   },
@@ -96,6 +122,7 @@ export async function bundle(
       withoutKeyDescriptions,
       withoutHelp,
       !keepsFaultHelp && withoutFaultHelp,
+      withoutAdvice,
       withoutYamlWriter,
       withoutUnusedZod,
       listInputs,
