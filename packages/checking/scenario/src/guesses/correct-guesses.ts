@@ -4,8 +4,7 @@
  */
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { MISSING_DURATION } from '../parse/check-references.ts'
-import type { Path } from '../problems/problem.ts'
+import { MISSING_DURATION, type Path } from '../problems/problem.ts'
 import { VERBS } from '../schema/request.ts'
 import { STANDBYS_MAX } from '../schema/topology.ts'
 import { correctClients } from './client-guesses.ts'

@@ -1,6 +1,6 @@
 /**
- * A copy of an invalid file, in which guesses are corrected. Each correction is reported at the user's own line, and the
- * corrected copy is then validated, so that one round of errors also shows the problems behind the guesses.
+ * A copy of an invalid file, in which guesses are corrected. Each correction is reported at the user's own line.
+ * The copy is then validated, so that one round of errors also shows the problems behind the guesses.
  */
 
 import { getOrCreate, isJsonObject, type JsonObject, type JsonValue } from '@fourtwelve/protocol'

@@ -1,7 +1,7 @@
 /** Corrects guesses in `given`. No advice quotes a secret or a password, because errors end up in the logs of CI. */
 
 import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
-import { VALID_KEY } from '../parse/kv-paths.ts'
+import { VALID_KEY } from '../model/kv-keys.ts'
 import { formatValue } from '../problems/format-value.ts'
 import { advise, write, type Correction, type Mapping } from './draft.ts'
 import { isList, isText, pick } from './values.ts'

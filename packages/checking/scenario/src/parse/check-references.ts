@@ -8,7 +8,7 @@ import { explainMissingFault } from '@fourtwelve/runtime-contract'
 import { dialectOf, formatDuration, micros, MICROS_PER_SECOND, sumBy, type Method } from '@fourtwelve/protocol'
 import type { MetricReference } from '../model/metric-expression.ts'
 import { closestMatch } from '../problems/closest-match.ts'
-import { problem, type Finding, type Path } from '../problems/problem.ts'
+import { MISSING_DURATION, problem, type Finding, type Path } from '../problems/problem.ts'
 import type { RequestTemplate } from '../model/request-template.ts'
 import { namesUsedBy, SESSION_NAME, type NameUse } from '../schema/placeholders.ts'
 import { listWrittenRequests, type Given, type PlannedFault, type Scenario } from '../model/scenario.ts'
@@ -150,8 +150,6 @@ export const sumPlannedTime = ({ duration, steps }: Scenario): number =>
     duration ?? 0,
     sumBy(steps, (step) => (step.kind === 'wait' ? step.for : 0)),
   )
-
-export const MISSING_DURATION = 'missing: clients need a duration, such as 60s'
 
 function runLength(scenario: Scenario): Finding[] {
   const { duration, clients } = scenario

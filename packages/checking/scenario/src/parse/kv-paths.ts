@@ -1,13 +1,10 @@
 /** Finds requests that address a KV version 2 secret without `data/`. Vault's 403 or 404 does not name that cause. */
 
 import { asObject, isReadMethod, isSuccessStatus } from '@fourtwelve/protocol'
+import { VALID_KEY } from '../model/kv-keys.ts'
 import type { ReplyExpectation, RequestTemplate } from '../model/request-template.ts'
 import type { Scenario } from '../model/scenario.ts'
 import type { Finding } from '../problems/problem.ts'
-
-/** Matches the valid paths of a KV version 2 mount, and those with a placeholder in their first segment. */
-export const VALID_KEY: RegExp =
-  /^\/*(?:(?:data|(?:detailed-)?metadata|subkeys|(?:un)?delete|destroy)(?:\/|$)|config\/?$|[^/]*\$)/
 
 /** Lists the mounts that have KV version 2 whenever they exist, whatever the order of the writes. */
 function listVersionedMounts(writes: readonly Pick<RequestTemplate, 'path' | 'body'>[]): readonly string[] {

@@ -33,6 +33,8 @@ export const problem = (path: Path, message: string, suggestion: string | null =
   at: 'value',
 })
 
+export const MISSING_DURATION = 'missing: clients need a duration, such as 60s'
+
 /** A remark is about a valid file, and becomes a finding of the command's result. */
 export type Remark = Omit<Finding, 'suggestion'> & Pick<ResultFinding, 'code' | 'severity'>
 

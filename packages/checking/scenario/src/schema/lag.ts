@@ -88,7 +88,7 @@ function standbyLag(name: string, lag: z.ZodType<LagModel>, context: SchemaConte
   return z.unknown().transform((value, zod) => addIssue(zod, value, error))
 }
 
-/** Returns whether a value of `lag` is a single lag, and not a mapping with standbys, `default`, `links` or `spikes`. */
+/** Returns whether `lag` is a single lag, and not a mapping with standbys, `default`, `links` or `spikes`. */
 export const isOneLag = (value: unknown): boolean =>
   !isMapping(value) || Object.keys(value).some((key) => DISTRIBUTION_KEYS.includes(key) || looksLikePercentile(key))
 

@@ -39,7 +39,7 @@ export function describeLagPlan(lag: LagPlan): string {
 
 const NAMED_STANDBYS_MAX = 3
 
-/** Returns a text such as `2s on n1, 50ms on n2` if each of a few standbys has its own lag, or else that of the plan. */
+/** Returns a text such as `2s on n1, 50ms on n2` if each of a few standbys has its own lag. */
 export function describeLags({ lag, topology }: Pick<Scenario, 'lag' | 'topology'>): string {
   const { length } = lag.links
   const isByStandby = topology.length === 1 && length === topology[0].standbys && length > 1

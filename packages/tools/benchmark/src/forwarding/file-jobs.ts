@@ -154,8 +154,8 @@ const chooseColumns = (jobs: FileJobs, isVerbose: boolean): Columns<FileRow> => 
 })
 
 function describeGroup({ rows: own, subject }: Group): Pick<FigureTable, 'heading' | 'notes'> {
-  const [{ client, lagLabel }] = own
-  const start = `${client === null ? 'Measured' : `Client ${client}`}${subject === null ? '' : ` with ${subject},`}`
+  const [{ client, lagLabel, title }] = own
+  const start = `${client === null ? 'Measured' : `Client ${client}`}${subject === null ? '' : ` ${title === undefined ? 'with ' : ''}${subject},`}`
   const invalid = own.flatMap((row) => (row.whyInvalid === undefined ? [] : row.name))
   return {
     heading: markHeading(`${start} at a lag of ${lagLabel}: ${describeSetup(own)}`, invalid),
