@@ -49,9 +49,20 @@ export function readAgentConfiguration({ configurations, logs, directory }: Loca
   return { paths: [...new Set(paths)], obstacles: reader.obstacles, withCommands: [...reader.withCommands] }
 }
 
-/** Lists the files that the Agent configurations among `paths` name, in case a script starts Agent with one of them. */
+/** Returns the path itself, or the files of a directory that Agent would read as its configuration. */
+const listConfigurations = (path: string): readonly string[] =>
+  findKind(path) === 'directory'
+    ? listNames(path)
+        .map((name) => join(path, name))
+        .filter((file) => CONFIGURATION.test(file) && findKind(file) !== 'directory')
+    : [path]
+
+/**
+ * Lists the files that the Agent configurations among `paths` or in those directories name, in case a program starts
+ * Agent with one of them.
+ */
 export const guessAgentFiles = (paths: readonly string[], cwd: string): readonly string[] =>
-  paths
+  [...new Set(paths.flatMap(listConfigurations))]
     .filter((path) => CONFIGURATION.test(path) && readText(path).includes('auto_auth'))
     .flatMap((path) => [cwd, dirname(path)].map((directory) => ({ configurations: [path], logs: [], directory })))
     .flatMap((location) => readAgentConfiguration(location).paths)
@@ -69,10 +80,7 @@ class Reader {
 
   readConfigurations(name: string): void {
     if (name === '') return this.#addMissing('the command computes the path of its configuration')
-    const path = resolvePath(this.#directory, name)
-    if (findKind(path) !== 'directory') return this.#readConfiguration(path)
-    for (const file of listNames(path).map((each) => join(path, each)))
-      if (CONFIGURATION.test(file) && findKind(file) !== 'directory') this.#readConfiguration(file)
+    for (const file of listConfigurations(resolvePath(this.#directory, name))) this.#readConfiguration(file)
   }
 
   #readConfiguration(path: string): void {

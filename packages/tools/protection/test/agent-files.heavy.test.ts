@@ -49,15 +49,20 @@ describe.skipIf(lacksOnWindows('shell syntax'))('after Agent', () => {
   })
 
   test.each([
-    ['vault agent -config a.hcl', 'mine'],
-    ['true', 'new'],
-  ])('a secret ID that the setup has replaced is restored only if Agent runs: %s', async (script, expected) => {
+    ['make', 'vault agent -config conf/a.json', 'conf/a.json', 'mine'],
+    ['make', 'vault agent -config conf', 'conf/a.json', 'mine'],
+    ['pytest', 'vault agent -config a.json', 'a.json', 'mine'],
+    ['pytest', 'true', 'a.json', 'new'],
+  ])('a secret ID that the setup has replaced is restored only for Agent: %s, %s', async (...row) => {
+    const [main, script, configuration, expected] = row
     const { installTofu, protect, shell, read, write } = createProject({
-      ...FILES,
-      Makefile: 'a:\n\tvault agent -config a.hcl',
+      'secret-id': 'mine',
+      'cache/other': '',
+      [configuration]: JSON_TEXT,
+      Makefile: `a:\n\t${script}`,
     })
     installTofu(AGENT, 'vault')
-    const protection = protect('make')
+    const protection = protect(main)
     write('secret-id', 'new')
     protection.endSetup()
     await shell(protection, script)
