@@ -21,6 +21,9 @@ const FILES = {
   'records.sh': `curl -sf -H "X-Vault-Token: $VAULT_TOKEN" "$VAULT_ADDR/v1/sys/audit/file" \\
       -d "{\\"type\\":\\"file\\",\\"options\\":{\\"file_path\\":\\"$PWD/audit.log\\"}}"
     ${SEND}; curl -sf "$FOURTWELVE_CONTROL/history" > history.ndjson; exit 1`,
+  'looks-up.sh': `mine=$(cat ~/.vault-token) lookup=$VAULT_ADDR/v1/auth/token/lookup root="X-Vault-Token: $VAULT_TOKEN"
+    curl -sf -H "$root" "$lookup/$mine" "$lookup?token=$mine"; curl -sf -H "$root" -d "{\\"token\\":\\"$mine\\"}" "$lookup"
+    curl -sf "$FOURTWELVE_CONTROL/history" | grep auth/token/lookup/ > history.ndjson; exit 1`,
   'probe.sh': `${FOURTWELVE} probe "$VAULT_ADDR" --write secret/canary --duration 1s --save probe.json`,
   'against.sh': `${FOURTWELVE} run read.yaml --against "$VAULT_ADDR" --yes --json --junit against.xml`,
   'cleanup.sh': `${FOURTWELVE} cleanup "$VAULT_ADDR" --yes`,
@@ -31,6 +34,7 @@ const BENCH = 'bench --no-token --jobs 1 --mitigation active-only --report bench
 describe.concurrent.skipIf(lacks('curl', '--version'))('the token in ~/.vault-token', () => {
   test.for([
     ['exec', 'records.sh', true, ['history.ndjson', 'audit.log']],
+    ['exec', 'looks-up.sh', false, ['history.ndjson']],
     ['exec', 'probe.sh', true, []],
     ['exec', 'against.sh', true, []],
     ['exec', 'cleanup.sh', true, []],

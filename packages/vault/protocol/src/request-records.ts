@@ -34,6 +34,8 @@ interface AttemptFacts {
 
 /** Matches the paths that take a token in their body, in any namespace. */
 const BODY_TOKEN_PATH = /(?:^|\/)auth\/token\/(?:lookup|renew|revoke|revoke-orphan)$/
+/** Matches a token that an old client appends to such a path, instead of sending it in the body. */
+const APPENDED_TOKEN = /((?:^|\/)auth\/token\/(?:lookup|renew|revoke|revoke-orphan)\/).+/
 
 /**
  * Whether a request to this path is about a second token, which is checked like the request's own
@@ -53,7 +55,7 @@ export function callRecord(t: Micros, facts: AttemptFacts): CallRecord {
     session,
     node,
     method,
-    path,
+    path: path.replace(APPENDED_TOKEN, '$1…'),
     token: tokenRecord(request.token),
     ...(hasBodyToken(path) ? { bodyToken: tokenRecord(bodyTokenOf(request)) } : {}),
     index,
