@@ -30,8 +30,12 @@ const isWholeNumber: Search['accepts'] = (before, after) => !/[\w.]$/.test(befor
 const isQuoted: Search['accepts'] = (before, after) => /(?<!= )"$/.test(before) && /^\\?"(?!:)/.test(after)
 const isShownNumber: Search['accepts'] = (before, after) =>
   /(?:":|to be |to be .*, got |, not )$/.test(before) && isWholeNumber(before, after)
-const isInPath: Search['accepts'] = (before, after) =>
-  isWhole(before, after) && (/\/[\w-]*$/.test(before) || after.startsWith('/'))
+/** Matches the words that have a slash but are no path, such as `5/s`, `jobs/s`, `5s/1h` and `1/4`. */
+const FIGURE = /^(?:\d[\w.]*\/[\d.]*[a-z]{0,3}|\w+\/s)\.?$/
+function isInPath(text: string, before: string, after: string): boolean {
+  const word = `${/[\w./-]*$/.exec(before)?.[0]}${text}${/^[\w./-]*/.exec(after)?.[0]}`
+  return isWhole(before, after) && (/\/[\w-]*$/.test(before) || after.startsWith('/')) && !FIGURE.test(word)
+}
 /** The names of scenario files and of clients stay, because commands and baselines need them. */
 const isName: Search['accepts'] = (before, after) => before.endsWith('clients.') || /^[\w./-]*\.ya?ml\b/.test(after)
 
@@ -46,7 +50,7 @@ export function listSearches(secret: string | number, placeholder: string, mayBe
   })
   if (COMMON.test(text)) {
     const quoted = search(JSON.stringify(text).slice(1, -1), typeof secret === 'number' ? isShownNumber : isQuoted)
-    return mayBeInPath ? [quoted, search(text, isInPath)] : [quoted]
+    return mayBeInPath ? [quoted, search(text, (before, after) => isInPath(text, before, after))] : [quoted]
   }
   // A request replaces each `${name}`, so only the parts around it come back.
   const parts = text.split(/\$\{[\w-]+\}/).filter((part) => !COMMON.test(part))

@@ -62,7 +62,7 @@ clients:
       - { put: 'secret/data/\${tenant}', body: { data: { a: b } } }
   - { name: robot, arrival: { rate: 4/s }, flow: [{ login: robot }] }
 `
-/** The client prints what `--set` and `--setup` have stored, and then fails if a file exists. */
+/** The client prints what `--set` and `--setup` have stored, and then fails, so that reports quote its output. */
 const CLIENT = `for (const path of ['app', 'db']) {
   const headers = { 'X-Vault-Token': process.env.VAULT_TOKEN }
   console.log(await (await fetch(process.env.VAULT_ADDR + '/v1/secret/data/' + path, { headers })).text())
