@@ -2,7 +2,8 @@
 
 import { replaceInFile, replaceInSetting, type SecretValue, type Setting } from '@fourtwelve/scenario'
 import { joinWords } from '@fourtwelve/text'
-import { isPlaceholder, type Mask } from '../masking/mask.ts'
+import type { Mask } from '../masking/mask.ts'
+import { isPlaceholder } from '../masking/placeholder.ts'
 import { digestResult } from '../masking/same-result.ts'
 import { loadSavedSource, type LoadedDefinition, type Source, type SourceFlags } from './source.ts'
 

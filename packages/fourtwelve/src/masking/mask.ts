@@ -13,12 +13,8 @@ import {
   type Setting,
 } from '@fourtwelve/scenario'
 import { shellQuote } from '@fourtwelve/text'
+import { isPlaceholder, REDACTED } from './placeholder.ts'
 import { listSearches, replaceMatches, type Search } from './search-text.ts'
-
-/** The replacement for a secret. It has no characters that are special in a shell, in YAML or in Markdown. */
-export const REDACTED = 'REDACTED'
-
-export const isPlaceholder = (value: SecretValue): boolean => /^REDACTED(?:-\d+)?$/.test(String(value))
 
 /** The whole value of these flags is left out. */
 const HIDDEN_FLAGS = ['setup', 'until', 'always', 'rootToken'] as const

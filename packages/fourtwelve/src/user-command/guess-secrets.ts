@@ -1,6 +1,6 @@
 /** Hides what looks like a secret in the user's program and in its output (docs/guides/grade.md#secrets-in-reports). */
 
-import { isPlaceholder, REDACTED } from '../masking/mask.ts'
+import { isPlaceholder, REDACTED } from '../masking/placeholder.ts'
 import { listSpellings } from '../masking/spellings.ts'
 
 /**

@@ -2,6 +2,7 @@
 
 import { MICROS_PER_MS, parseDuration } from '@fourtwelve/protocol'
 import { InvalidArgumentError } from 'commander'
+import { isPlaceholder } from '../masking/placeholder.ts'
 
 export const TIMEOUT_MS_DEFAULT = 60_000
 export const TIMEOUT_DEFAULT: string = `${TIMEOUT_MS_DEFAULT / 1000}s`
@@ -14,8 +15,12 @@ export function readTimeout(text: string): number {
   throw new InvalidArgumentError(`Use a time such as 30s or 5m, up to ${TIMEOUT_HOURS_MAX}h.`)
 }
 
-/** Refuses an empty command, such as one from an unset variable, because it would always succeed. */
+/**
+ * Refuses an empty command, such as one from an unset variable, because it would always succeed. Also refuses the
+ * placeholder of a command that was pasted from a report, because it would always fail.
+ */
 export function readCommand(text: string): string {
+  if (isPlaceholder(text)) throw new InvalidArgumentError('Reports leave this shell command out. Put yours back.')
   if (text.trim() !== '') return text
   throw new InvalidArgumentError('Give a shell command, in quotes.')
 }

@@ -11,6 +11,7 @@ test.each([
   [['--failover', 'slow'], 'Use one of quick, real'],
   [['--positions', '0'], 'Use an integer from 1 to 100'],
   [['--until', ' '], 'Give a shell command'],
+  [['--until', 'REDACTED'], 'Reports leave'],
   [['--json', '--markdown'], 'cannot be used with'],
   [['--config', 'missing.yaml'], 'missing.yaml: cannot be read'],
 ])('rejects %j before it starts anything', async (flags, message) => {

@@ -5,7 +5,7 @@
 
 import type { GradeReport } from '@fourtwelve/report'
 import { tryJson } from '@fourtwelve/text'
-import { REDACTED } from '../../masking/mask.ts'
+import { REDACTED } from '../../masking/placeholder.ts'
 import { listSecrets } from '../../user-command/guess-secrets.ts'
 import { maskProgram, type SecretSources } from '../../user-command/mask-program.ts'
 import { writeRepeatCommand, type GradeFlags } from './plan.ts'
