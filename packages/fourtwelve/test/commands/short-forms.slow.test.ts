@@ -51,3 +51,9 @@ test('bench runs the jobs on a live cluster', async () => {
   const { text } = await start('bench --mitigation batch --set duration=1s --json')
   expect(JSON.parse(text).rows).toMatchObject([{ mitigation: 'batch', failed_share: 0, http_412_per_job: 0 }])
 })
+
+test('compare ends for a job that waits for a standby, and confirms no limit', async () => {
+  const text = DEPLOY.replace('      - get:', '      - { wait_until: applied, node: n1 }\n$&')
+  const { out } = await runOn(text, 'compare', ...'--only none --runs 1 --jobs 1 --set duration=100ms'.split(' '))
+  expect(out).toMatch(/ unknown [^]*`wait_until` lets the lag decide/)
+})

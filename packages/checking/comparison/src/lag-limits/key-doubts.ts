@@ -203,8 +203,11 @@ export const OWN_RETRIES: KeyRule = {
     scenario.clients.some((client) => client.flow.some(hasOwnPolicy) && !followsActiveNode(client)),
 }
 
+export const waitsUntil = ({ clients }: Scenario): boolean =>
+  clients.some(({ flow }) => flow.some(({ waits }) => waits !== undefined))
+
 export const WAIT_UNTIL: KeyRule = {
   key: 'wait_until',
   use: 'lets the lag decide when a job sends a request',
-  applies: ({ scenario }) => scenario.clients.some(({ flow }) => flow.some(({ waits }) => waits !== undefined)),
+  applies: ({ scenario }) => waitsUntil(scenario),
 }

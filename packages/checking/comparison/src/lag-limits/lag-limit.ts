@@ -5,6 +5,7 @@ import { listChain, type ClientLoad, type Scenario } from '@fourtwelve/scenario'
 import { findDoubt } from './doubts.ts'
 import { SEARCH_SEED } from './hostile-lags.ts'
 import { listInterruptions } from './interrupted-jobs.ts'
+import { WAIT_UNTIL, waitsUntil } from './key-doubts.ts'
 import { findDoubtedKey } from './keys.ts'
 import { listLagStarts, listLagStartsOfOneJob } from './lag-starts.ts'
 import { listLearnedIndexes, loseIndexes } from './learned-index.ts'
@@ -34,6 +35,9 @@ import { findWorstLag } from '../workloads/worst-lag.ts'
 const SCREENED_MAX = 200
 
 export async function findLagLimit(workload: Workload, given: LimitSearch): Promise<FoundLimit> {
+  // The limit would be unknown anyway, and a search with such long jobs takes minutes.
+  if (waitsUntil(workload))
+    return { limit: 'any', isLimitUnknown: true, doubt: { key: WAIT_UNTIL.key, use: WAIT_UNTIL.use } }
   const search = { ...given, ownLag: findWorstLag(workload) }
   const scenarios = prepareSearch(workload)
   let found: FoundLimit = { limit: 'any' }
