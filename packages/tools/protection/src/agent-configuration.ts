@@ -6,7 +6,7 @@
 import { INPUT_BYTES_MAX, readTextFile } from '@fourtwelve/files'
 import { parseHcl, parseHclJson, type HclItem } from '@fourtwelve/vault-sdk/formats'
 import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import type { AgentCall } from './agent-calls.ts'
 import { readTemplate } from './agent-template.ts'
 import { listNames, resolvePath } from './file-snapshot.ts'
@@ -33,6 +33,8 @@ type Location = Pick<AgentCall, 'configurations' | 'logs' | 'directory'>
 type Role = 'configuration' | 'template'
 
 const CONFIGURATION = /\.(?:hcl|json)$/
+/** Also matches a file such as `agent.hcl.in`, from which a script generates the configuration. */
+const CONFIGURATION_OR_DRAFT = /\.(?:hcl|json)\b/
 const CACHE_FILE = 'vault-agent-cache.db'
 /** Matches the paths that lead to another file in each process, such as `/dev/stdout`, or to the kernel's settings. */
 const SPECIAL_PATH = /^\/(?:dev\/(?:std(?:in|out|err)$|fd\/)|proc\/|sys\/)/
@@ -50,11 +52,12 @@ export function readAgentConfiguration({ configurations, logs, directory }: Loca
 }
 
 /** Returns the path itself, or the files of a directory that Agent would read as its configuration. */
-const listConfigurations = (path: string): readonly string[] =>
+const listConfigurations = (path: string, name: RegExp = CONFIGURATION): readonly string[] =>
   findKind(path) === 'directory'
     ? listNames(path)
-        .map((name) => join(path, name))
-        .filter((file) => CONFIGURATION.test(file) && findKind(file) !== 'directory')
+        .filter((each) => name.test(each))
+        .map((each) => join(path, each))
+        .filter((file) => findKind(file) !== 'directory')
     : [path]
 
 /**
@@ -62,8 +65,8 @@ const listConfigurations = (path: string): readonly string[] =>
  * Agent with one of them.
  */
 export const guessAgentFiles = (paths: readonly string[], cwd: string): readonly string[] =>
-  [...new Set(paths.flatMap(listConfigurations))]
-    .filter((path) => CONFIGURATION.test(path) && readText(path).includes('auto_auth'))
+  [...new Set(paths.flatMap((path) => listConfigurations(path, CONFIGURATION_OR_DRAFT)))]
+    .filter((path) => CONFIGURATION_OR_DRAFT.test(basename(path)) && readText(path).includes('auto_auth'))
     .flatMap((path) => [cwd, dirname(path)].map((directory) => ({ configurations: [path], logs: [], directory })))
     .flatMap((location) => readAgentConfiguration(location).paths)
 

@@ -6,7 +6,7 @@ import type { AgentCall } from './agent-calls.ts'
 import { readAgentConfiguration, type AgentConfiguration } from './agent-configuration.ts'
 import type { Evidence } from './evidence.ts'
 import type { FileSnapshot } from './file-snapshot.ts'
-import { createAgentRefusal, describeAgentCommand, type Say } from './messages.ts'
+import { createAgentRefusal, describeAgentCommand, describeLateCopy, type Say } from './messages.ts'
 import type { TrackedFiles } from './tracked-files.ts'
 import { findKind } from './user-commands.ts'
 
@@ -28,6 +28,7 @@ export class AgentGuard {
   readonly #sources: Sources
   /** The configurations whose commands the user has been warned of. */
   readonly #announced = new Set<string>()
+  readonly #startMs = Date.now()
   #setupEndMs = -Infinity
 
   constructor(sources: Sources) {
@@ -78,7 +79,7 @@ export class AgentGuard {
 
   /** Copies those of the paths that need protection, and returns the ones that were not tracked before. */
   #protect(paths: readonly string[]): readonly string[] {
-    const { files, evidence, earlier, isNew } = this.#sources
+    const { files, evidence, earlier, isNew, say } = this.#sources
     const isOld = (path: string): boolean =>
       files.original.has(path) || earlier.has(path) || (findKind(path) === 'file' && !isNew(path))
     const unprotected = paths.filter((path) => !this.paths.has(path))
@@ -86,6 +87,10 @@ export class AgentGuard {
     const chosen = [...unprotected.filter(isOld), ...ofSetup]
     if (chosen.length === 0) return []
     const added = chosen.filter((path) => !files.original.has(path))
+    const isOverwritten = (path: string): boolean =>
+      !earlier.has(path) && !ofSetup.includes(path) && Math.floor(statSync(path).mtimeMs) > this.#startMs
+    const overwritten = added.filter(isOverwritten)
+    if (overwritten.length > 0) say(describeLateCopy(overwritten))
     files.track(added, earlier)
     for (const path of chosen) this.paths.add(path)
     for (const path of ofSetup) this.ofSetup.add(path)

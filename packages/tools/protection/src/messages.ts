@@ -71,7 +71,10 @@ function reportAgentVersions(versions: Outcome['agentVersions'], directory: stri
       ? shellQuote(locateCopy(join(directory, folder), path))
       : `${shellQuote(join(directory, DISCARDED))}*${shellQuote(locateCopy('/', path))}`,
   )
-  say(`kept what was replaced in ${nameFiles([...versions.keys()])}, in case somebody else wrote it:`, ...copies)
+  say(
+    `kept the replaced versions of ${nameFiles([...versions.keys()])}, in case another process wrote them:`,
+    ...copies,
+  )
 }
 
 function reportLeftFiles(files: readonly LeftFile[], reason: string | null, directory: string, say: Say): void {
@@ -99,6 +102,9 @@ export function describeRefusedToken(path: string, env: Environment): string {
 
 export const describeAgentCommand = (configuration: string): string =>
   `warning: Agent really runs the commands in ${nameFiles([configuration])}, with the secrets of the test cluster. Their effects are not undone, as with your own command.`
+
+export const describeLateCopy = (paths: readonly string[]): string =>
+  `warning: this run changed ${nameFiles(paths)} before fourtwelve saw Agent's configuration, so the earlier content has no copy and cannot be restored. Keep the configuration in the working directory.`
 
 /** Warns that a real apply would now start from what the setup has written over the user's state. */
 export function warnOfTemporaryState(written: readonly string[], original: FileSnapshot, say: Say): void {

@@ -52,6 +52,7 @@ describe.skipIf(lacksOnWindows('shell syntax'))('after Agent', () => {
     ['make', 'vault agent -config conf/a.json', 'conf/a.json', 'mine'],
     ['make', 'vault agent -config conf', 'conf/a.json', 'mine'],
     ['pytest', 'vault agent -config a.json', 'a.json', 'mine'],
+    ['pytest', 'cp a.json.in a.json; vault agent -config a.json', 'a.json.in', 'mine'],
     ['pytest', 'true', 'a.json', 'new'],
   ])('a secret ID that the setup has replaced is restored only for Agent: %s, %s', async (...row) => {
     const [main, script, configuration, expected] = row
@@ -87,6 +88,16 @@ describe.skipIf(lacksOnWindows('shell syntax'))('after Agent', () => {
       expect([outputs, read('secret-id'), read('sink'), said]).toEqual([['setup', 'setup'], null, 'test', []])
     },
   )
+
+  test('a file that was overwritten before any configuration named it gets a warning', async () => {
+    const { installTofu, protect, shell, said } = createProject({ 'secret-id': 'mine', 'deep/a.txt': JSON_TEXT })
+    installTofu('true', 'vault')
+    const protection = protect('pytest')
+    protection.endSetup()
+    await shell(protection, 'sleep 0.1; echo new > secret-id; cp deep/a.txt a.json; vault agent -config a.json')
+    protection.end()
+    expect(said).toEqual([expect.stringContaining('this run changed secret-id before fourtwelve saw')])
+  })
 
   test('every replaced version is kept, and the printed paths lead to them', async () => {
     const { protect, shell, write, said } = createProject(FILES, { PATH: '/usr/bin:/bin' })
