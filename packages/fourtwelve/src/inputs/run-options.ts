@@ -6,6 +6,7 @@ import { UserError } from '@fourtwelve/text'
 import { InvalidArgumentError, Option } from 'commander'
 import { readInteger } from '../terminal/read-integer.ts'
 import type { BaselineFlags } from './baseline.ts'
+import { isPlaceholder } from '../masking/placeholder.ts'
 
 export interface RunOptions extends BaselineFlags {
   /** Overrides the seeds in the files. */
@@ -84,9 +85,15 @@ export const setOption = (): Option =>
     'override a value in the file (repeatable); reports mask secrets and request data',
   ).argParser(readSetting)
 
+/** A generated password can contain `#` or `*`, or only digits, so the value at these paths is not read as YAML. */
+const CREDENTIAL_PATH = /^given\.(?:users\.[^.]+\.password|approles\.[^.]+\.secret_id)$/
+const QUOTED = /^(["']).*\1$/s
+
 /** Parses `a.b=c`, and appends it to the earlier settings. The value may contain `=`. */
 export function readSetting(text: string, before: readonly Setting[] = []): readonly Setting[] {
   const at = text.indexOf('=')
-  if (at > 0) return [...before, [text.slice(0, at), text.slice(at + 1)]]
-  throw new InvalidArgumentError('Use path=value, for example topology.standbys=3.')
+  if (at <= 0) throw new InvalidArgumentError('Use path=value, for example topology.standbys=3.')
+  const [path, value] = [text.slice(0, at), text.slice(at + 1)]
+  const isLiteral = CREDENTIAL_PATH.test(path) && !QUOTED.test(value) && !isPlaceholder(value)
+  return [...before, [path, isLiteral ? JSON.stringify(value) : value]]
 }

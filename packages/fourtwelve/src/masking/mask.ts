@@ -107,7 +107,9 @@ function maskData(data: unknown, replace: ReplaceSecret, text: Mask['text']): un
     if (typeof value !== 'string' && typeof value !== 'number') return value
     if (isData ? isExpectationField(place) : NAME_KEYS.has(place.at(-1) ?? '')) return value
     const replaced = isData ? replace(value, place) : value
-    return typeof replaced === 'string' ? maskText(replaced) : replaced
+    if (typeof replaced !== 'string') return replaced
+    // The quotes mark a text from a response as a value, inside which a common word is masked too.
+    return isData && !isSecretPlace(place) ? maskText(`"${replaced}"`).slice(1, -1) : maskText(replaced)
   }
   const visitAll = (value: object, place: readonly string[]): unknown => {
     const entries = Object.entries(value)

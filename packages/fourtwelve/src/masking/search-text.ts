@@ -24,10 +24,18 @@ const INNER_LENGTH_MIN = 8
  */
 const COMMON = /^(?:[^]{1,3}|[A-Za-z][a-z _-]{1,10}|[A-Z]{1,6}|-?[\d.]{1,5}|[\d.]+(?:us|ms|s|m|h))$/
 
+/** A common text that matches this pattern is still long enough to be found inside a longer value. */
+const WORD = /^[A-Za-z].{3}/
+
 const isWhole: Search['accepts'] = (before, after) => !/[\p{L}\p{N}]$/u.test(before) && !/^[\p{L}\p{N}]/u.test(after)
 const isWholeNumber: Search['accepts'] = (before, after) => !/[\w.]$/.test(before) && !/^\.?\w/.test(after)
 /** A key of JSON is no value, and `name = "value"` is a snippet of our own advice. */
 const isQuoted: Search['accepts'] = (before, after) => /(?<!= )"$/.test(before) && /^\\?"(?!:)/.test(after)
+/** Matches a text that ends inside a quoted value, unless the value belongs to a snippet such as `name = "value"`. */
+const OPEN_QUOTE = /(?:^|[^=] |[:,[])\\?"[^"\n]*$/
+/** Accepts a whole word inside a longer quoted value, such as the password in `"postgres://app:sunshine@db"`. */
+const isInQuotes: Search['accepts'] = (before, after) =>
+  isWhole(before, after) && OPEN_QUOTE.test(before) && !/^[^"\n]*":/.test(after)
 const isShownNumber: Search['accepts'] = (before, after) =>
   /(?:":|to be |to be .*, got |, not )$/.test(before) && isWholeNumber(before, after)
 /** Matches the words that have a slash but are no path, such as `5/s`, `jobs/s`, `5s/1h` and `1/4`. */
@@ -50,7 +58,8 @@ export function listSearches(secret: string | number, placeholder: string, mayBe
   })
   if (COMMON.test(text)) {
     const quoted = search(JSON.stringify(text).slice(1, -1), typeof secret === 'number' ? isShownNumber : isQuoted)
-    return mayBeInPath ? [quoted, search(text, (before, after) => isInPath(text, before, after))] : [quoted]
+    const inPath = search(text, (before, after) => isInPath(text, before, after))
+    return [quoted, ...(WORD.test(text) ? [search(text, isInQuotes)] : []), ...(mayBeInPath ? [inPath] : [])]
   }
   // A request replaces each `${name}`, so only the parts around it come back.
   const parts = text.split(/\$\{[\w-]+\}/).filter((part) => !COMMON.test(part))

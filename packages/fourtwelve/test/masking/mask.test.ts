@@ -61,6 +61,8 @@ test('the copy of the file gets the same placeholder at its secret places, and k
 test.each([
   ['batch', 'use batch tokens: token_type = "batch"', 'use batch tokens: token_type = "batch"'],
   ['batch', 'expected type to be "a", got "batch"', 'expected type to be "a", got "REDACTED-1"'],
+  ['sunshine', 'got "pg://app:sunshine@db"', 'got "pg://app:REDACTED-1@db"'],
+  ['admin', 'to be "a", not admin; {"admin":1}', 'to be "a", not admin; {"admin":1}'],
   ['412', 'expected status 200, got 412', 'expected status 200, got 412'],
   ['412', 'expected pin to be 1, got 412', 'expected pin to be 1, got REDACTED-1'],
   ['app', 'app failed at GET secret/data/app', 'app failed at GET secret/data/REDACTED-1'],
@@ -133,3 +135,20 @@ describe('a saved result as a baseline', () => {
 test('a pasted command with a placeholder gets a warning', async () => {
   expect((await run('--set given.users.ci.password=REDACTED-1')).err).toContain('has a placeholder from a report')
 })
+
+test('a common word is masked inside the text of a response', () => {
+  const mask = createMask({ set: [['given.secrets.a.b', 'sunshine']] })
+  expect(mask.data({ body: { url: 'pg://app:sunshine@db' } })).toEqual({ body: { url: 'pg://app:REDACTED-1@db' } })
+})
+
+test.each(['Zq7abc #def', '*Zq7', '{Zq7}', 'Zq7: a', '0077', 'true'])(
+  'the password %s is taken as it is',
+  async (text) => {
+    const login = `{ post: auth/userpass/login/ci, token: none, body: { password: '${text}' } }`
+    const files = { 'a.yaml': `given: { users: { ci: { password: none } } }\nsteps: [${login}]` }
+    for (const value of [text, `"${text}"`])
+      expect(await command(['run', 'a.yaml', '--set', `given.users.ci.password=${value}`], { files })).toMatchObject({
+        code: 0,
+      })
+  },
+)
