@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [code, quick, heavy, busy, slow, alone, node22, node24, node26]
+        part: [code, quick, heavy, busy, slow, alone, node20, node22, node24]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v6

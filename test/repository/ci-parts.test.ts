@@ -37,9 +37,9 @@ test('CI makes the runs of a property that a plain `npm test` leaves out', () =>
   expect(makesAllRuns({})).toBe(false)
 })
 
-test('the tests of simulate, which uses private fields of Node.js, run on Node.js 22, 24 and 26', () => {
+test('the tests of simulate, which uses private fields of Node.js, run on Node.js 20, 22 and 24', () => {
   expect(/^on_node\(\) \{[^]*?^\}/m.exec(SCRIPT)?.[0]).toContain('packages/tools/test-cluster/test/simulate\n')
-  expect(PARTS).toEqual(expect.arrayContaining(['node22', 'node24', 'node26']))
+  expect(PARTS).toEqual(expect.arrayContaining(['node20', 'node22', 'node24']))
 })
 
 test('the workflow also runs on macOS and Windows', () => {

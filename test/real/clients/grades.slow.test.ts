@@ -4,6 +4,7 @@ import { SNIPPETS } from '@fourtwelve/comparison'
 import type { TrialName } from '@fourtwelve/report'
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
+import { sampleRows } from '../../kit/long-tests.ts'
 import { PROXY as PROXY_SNIPPET, RETRY_SNIPPETS } from '../../../packages/tools/grader/dist/snippets.js'
 import { grade } from '../../../packages/tools/grader/test/run-grade.ts'
 import { lacks, shouldSkip } from '../../kit/skip.ts'
@@ -36,7 +37,14 @@ const CASES: readonly Case[] = [
   { client: OPENTOFU, setting: '`VAULT_MAX', results: { 'own-write': 'pass' } },
 ]
 
-const cases = await Promise.all(CASES.map(async (each) => ({ ...each, skipped: await whyNot(each.client) })))
+/** CI grades one of the cases of each client. */
+const sampled = [HVAC, GO, VAULT, PROXY, OPENTOFU].flatMap((client) =>
+  sampleRows(
+    2,
+    CASES.filter((each) => each.client === client),
+  ),
+)
+const cases = await Promise.all(sampled.map(async (each) => ({ ...each, skipped: await whyNot(each.client) })))
 
 describe.concurrent('grade', () => {
   test.skipIf(lacks('curl', '--version'))('fails curl --retry-all-errors in bad-login', async () => {

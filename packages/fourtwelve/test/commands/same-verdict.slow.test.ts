@@ -155,7 +155,7 @@ const TABLE: readonly (readonly [line: string, codes: readonly number[], formats
 
 const FILE_FORMATS = ['junit', 'page']
 
-describe.each(sampleRows(2, TABLE))('%s exits with %j', (line, codes, formats, { prepare, program = [] } = {}) => {
+describe.each(sampleRows(5, TABLE))('%s exits with %j', (line, codes, formats, { prepare, program = [] } = {}) => {
   const names = formats.split(' ')
   // A command prints only one format, so each format gets its own run. The first run also writes all the files.
   const [first, ...printed] = names.filter((name) => !FILE_FORMATS.includes(name))
@@ -182,15 +182,18 @@ test.each(
   FORMATS.text.check(text)
 })
 
-test.each(TABLE_FORMATS.split(' '))('compare recommends nothing as %s if it is UNKNOWN', async (name) => {
-  const read = async (file: string): Promise<string> => {
-    const { out, files } = await run(`compare ${file} ${COMPARE}`, {}, ...FORMATS[name].flags)
-    return name === 'page' ? readBody(files.get('a.html')) : out
-  }
-  const advice = /Recommended:|>recommended<|✓|"verdict":"safe"|,safe,|"recommendation":\{/
-  expect(await read('lagging.yaml')).toMatch(advice)
-  expect(await read('typo.yaml')).not.toMatch(advice)
-})
+test.each(sampleRows(5, TABLE_FORMATS.split(' ')))(
+  'compare recommends nothing as %s if it is UNKNOWN',
+  async (name) => {
+    const read = async (file: string): Promise<string> => {
+      const { out, files } = await run(`compare ${file} ${COMPARE}`, {}, ...FORMATS[name].flags)
+      return name === 'page' ? readBody(files.get('a.html')) : out
+    }
+    const advice = /Recommended:|>recommended<|✓|"verdict":"safe"|,safe,|"recommendation":\{/
+    expect(await read('lagging.yaml')).toMatch(advice)
+    expect(await read('typo.yaml')).not.toMatch(advice)
+  },
+)
 
 test('compare --live recommends nothing if its cluster cannot apply a key of the file', async () => {
   const { code, out } = await run(`compare lagging.yaml --live --set disk.flush=3ms --set duration=1s ${COMPARE}`)

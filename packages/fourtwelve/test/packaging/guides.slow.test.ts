@@ -3,10 +3,10 @@
  * README and the manual, and run in empty projects.
  */
 
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { leaveRowsToLong, leaveToLong } from '../../../../test/kit/long-tests.ts'
+import { IS_LONG, leaveRowsToLong, leaveToLong } from '../../../../test/kit/long-tests.ts'
 import { testInstalledPackage } from './installed-package.ts'
 import { convertForJest, PROPERTY_GUIDE, readExamples, readPage, writeExamples } from './manual-examples.ts'
 import { cloneRepository, folder, must, run } from './packed-package.ts'
@@ -66,7 +66,8 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
   'with the %s tools',
   (age, versions) => {
     const home = join(folder, age)
-    const clone = join(home, 'clone')
+    // Each clone builds the whole repository, so in CI the old tools pack the clone of the new ones.
+    const clone = IS_LONG ? join(home, 'clone') : join(folder, 'clone')
     const project = join(home, 'project')
     const programs = Object.entries(PROGRAMS).filter(([name]) => name in versions)
     const path = programs.map(([, place]) => join(home, 'tools/node_modules', place))
@@ -110,10 +111,12 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
     beforeAll(async () => {
       const names = programs.map(([name]) => name).join(' ')
       await must(complete(`npm install --prefix ${home}/tools --no-audit --no-fund --ignore-scripts ${names}`))
-      await cloneRepository(clone)
-      await must('npm install', clone, path)
-      // Packing must work both with and without an earlier bundle.
-      if (versions === OLD) rmSync(join(clone, 'release'), { recursive: true })
+      if (!existsSync(clone)) {
+        await cloneRepository(clone)
+        await must('npm install', clone, path)
+        // Packing must work both with and without an earlier bundle.
+        if (versions === OLD) rmSync(join(clone, 'release'), { recursive: true })
+      }
       await createProject('project')
       // A shell sorts this earlier release after fourtwelve 1.10.0, and npm installs the last file that it is given.
       mkdirSync(join(home, 'earlier'))
@@ -195,15 +198,14 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
     let installingFromGit
     const installFromGit = () => (installingFromGit ??= install('from git', 'vitest fast-check'))
 
-    const testFromGit = (): void =>
+    // Each installation from git builds the whole repository again.
+    leaveToLong(() =>
       test("from git, the README's test works too, after npm install and npm ci", async () => {
         const directory = await installFromGit()
         await must('npm install && npm ci', directory, path)
         await expectReadmeTest(directory)
-      })
-    // Each installation from git builds the whole repository again.
-    if (versions === OLD) leaveToLong(testFromGit)
-    else testFromGit()
+      }),
+    )
 
     leaveToLong(() =>
       test('npx runs it from git, and says that it is not installed', async () => {

@@ -4,6 +4,7 @@ import { shellQuote } from '@fourtwelve/text'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { sampleRows } from '../../../../test/kit/long-tests.ts'
 import { createFolder } from '../../../../test/kit/folders.ts'
 import { client, CONFIG, grade, startGrade } from './run-grade.ts'
 
@@ -52,11 +53,13 @@ test('the error of a setup that fails masks a secret in its output', async () =>
   expect([code, err]).toEqual([4, expect.stringContaining('sending REDACTED')])
 })
 
-test.each([
-  ['pass', 0, ['--only', 'own-write'], ['left-out']],
-  ['inconclusive', 2, ['--only', 'own-write', '--strict', '--setup', 'true'], ['strict', 'idle-setup', 'left-out']],
-  ['fail', 1, ['--only', 'step-down'], ['trial-failed', 'left-out']],
-])('every form shows the verdict %s, and the same findings', async (verdict, code, chosen, codes) => {
+test.each(
+  sampleRows(3, [
+    ['pass', 0, ['--only', 'own-write'], ['left-out']],
+    ['inconclusive', 2, ['--only', 'own-write', '--strict', '--setup', 'true'], ['strict', 'idle-setup', 'left-out']],
+    ['fail', 1, ['--only', 'step-down'], ['trial-failed', 'left-out']],
+  ]),
+)('every form shows the verdict %s, and the same findings', async (verdict, code, chosen, codes) => {
   const folder = createFolder('fourtwelve-grade-')
   const [junit, page] = [join(folder, 'grade.xml'), join(folder, 'grade.html')]
   const script = `for (const method of ['POST', 'GET']) {

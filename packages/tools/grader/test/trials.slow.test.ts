@@ -45,12 +45,14 @@ describe.concurrent('a client', () => {
     }
   })
 
-  test('that only reads with VAULT_TOKEN passes no trial whose fault it has not met', async () => {
-    const { code, results, report } = await grade([], client({ ...GOOD, steps: ['health', 'read'] }))
-    const unmet = ['own-write', 'bad-login'].map((name) => [name, 'not-exercised'])
-    expect([code, results]).toEqual([0, resultsOf('pass', Object.fromEntries(unmet))])
-    expect(report.only_root_token).toBe(true)
-  })
+  leaveToLong(() =>
+    test('that only reads with VAULT_TOKEN passes no trial whose fault it has not met', async () => {
+      const { code, results, report } = await grade([], client({ ...GOOD, steps: ['health', 'read'] }))
+      const unmet = ['own-write', 'bad-login'].map((name) => [name, 'not-exercised'])
+      expect([code, results]).toEqual([0, resultsOf('pass', Object.fromEntries(unmet))])
+      expect(report.only_root_token).toBe(true)
+    }),
+  )
 
   test('that retries everything without a wait survives two 412s, but hammers and locks its user', async () => {
     const behavior = { retries: 100_000, waitMs: 0, retried: [400, 403, 412, 429, 503] }
@@ -63,7 +65,7 @@ describe.concurrent('a client', () => {
   })
 
   test.each(
-    sampleRows(4, [
+    sampleRows(7, [
       ['retries once', { retries: 1 }, { 'new-token': 'fail' }],
       ['retries twice, quickly', { retries: 2 }, { 'new-token': 'pass', 'long-lag': 'fail' }],
       [

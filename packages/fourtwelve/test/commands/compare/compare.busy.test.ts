@@ -6,6 +6,7 @@ import { serialize } from 'node:v8'
 import { gunzipSync } from 'node:zlib'
 import { Tinypool } from 'tinypool'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { sampleRows } from '../../../../../test/kit/long-tests.ts'
 import { command, type Ended } from '../../memory-io.ts'
 
 const compare = (...argv: readonly string[]): Promise<Ended> =>
@@ -84,15 +85,17 @@ describe('compare', () => {
     })
   })
 
-  it.each([
-    '--lag 300ms..3s',
-    '--flow jwt --platform hcp',
-    '--flow login-and-read --platform nginx',
-    '--flow write-and-read --platform aws',
-    '--flow hand-over --platform kubernetes',
-    '--dialect openbao',
-    '--client hvac,go --can-change jobs',
-  ])('fits %s into 30 lines besides the code, and recommends on the last screen', async (flags) => {
+  it.each(
+    sampleRows(4, [
+      '--lag 300ms..3s',
+      '--flow jwt --platform hcp',
+      '--flow login-and-read --platform nginx',
+      '--flow write-and-read --platform aws',
+      '--flow hand-over --platform kubernetes',
+      '--dialect openbao',
+      '--client hvac,go --can-change jobs',
+    ]),
+  )('fits %s into 30 lines besides the code, and recommends on the last screen', async (flags) => {
     const { out } = await compare(...flags.split(' '), '--runs', '1', '--set', 'duration=2s')
     expect(countLinesBesidesCode(out), out).toBeLessThanOrEqual(30)
     expect(out.split('\n').slice(-24).join('\n')).toMatch(/^Recommended: /m)
