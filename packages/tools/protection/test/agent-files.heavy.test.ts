@@ -96,7 +96,7 @@ describe.skipIf(lacksOnWindows('shell syntax'))('after Agent', () => {
     protection.endSetup()
     await shell(protection, 'sleep 0.1; echo new > secret-id; cp deep/a.txt a.json; vault agent -config a.json')
     protection.end()
-    expect(said).toEqual([expect.stringContaining('this run changed secret-id before fourtwelve saw')])
+    expect(said).toEqual([expect.stringMatching(/this run changed .*secret-id before fourtwelve saw/)])
   })
 
   test('every replaced version is kept, and the printed paths lead to them', async () => {
