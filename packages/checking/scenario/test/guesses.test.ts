@@ -1,6 +1,7 @@
 /** A natural guess is refused, with the correction in the user's own names and values. */
 
 import { parseScenario } from '@fourtwelve/scenario'
+import { runWorkload } from '@fourtwelve/scenario/simulated'
 import * as fc from 'fast-check'
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
@@ -26,6 +27,23 @@ const GUESSES: readonly [string, (text: string) => string, readonly [string, str
       ['lag: [2s]', 'lag: { n1: 2s }'],
     ],
   ],
+  [
+    'given',
+    (keys) => writeTop(`given: { ${keys} }`),
+    [
+      [
+        'kubernetes: { roles: { pod: { audience: a, policies: [app] } } }',
+        'approles: { pod: { token_policies: [app] } }',
+      ],
+    ],
+  ],
+  ['arrival', writeClient, [['arrival: { burst: 150, at: 1s }', 'arrival: once, sessions: 150']]],
+  ['rate', (keys) => writeClient(`arrival: { ${keys} }`), [['rate: 600/m', 'rate: 600/min']]],
+  [
+    'link',
+    (keys) => writeLoad(`faults: [{ at: 1s, do: hold, ${keys} }]`),
+    [['target: standbys', 'target: active->n1']],
+  ],
   ['role', (keys) => writeTop(`given: { approles: { ${keys} } }`), [['ci: [app]', 'ci: { token_policies: [app] }']]],
   [
     'step',
@@ -48,6 +66,7 @@ const GUESSES: readonly [string, (text: string) => string, readonly [string, str
     (keys) => writeStep(`get: a, ${keys}`),
     [
       ['on: follower', 'node: standby'],
+      ['headers: { X-Vault-Inconsistent: fail, x-vault-forward: active-node }', 'inconsistent: fail, forward: true'],
       ['wait: 1s', 'pause: 1s'],
       ['repeat: { times: 3, every: 1s }', 'repeat: 3, pause: 1s'],
       ['save: t', 'save: { t: auth.client_token }'],
@@ -198,6 +217,22 @@ test('any value in place of a guess gives errors, and never an exception', () =>
       const parsed = parseScenario(`zzz: 1\n${writeFile(`${key}: ${JSON.stringify(guess)}`)}`, { file: 'f.yaml' })
       expect(parsed.problems.length).toBeGreaterThan(0)
     }),
-    { numRuns: 100, seed: 1 },
+    { numRuns: 100 },
   )
+})
+
+test.each([
+  ['database: { roles: { ro: { default_ttl: 1h } } }', 'get: database/creds/ro'],
+  ['transit: { keys: [pay] }', 'get: transit/keys/pay'],
+  ['mounts: { team: { type: kv } }', 'put: team/a, body: { a: b }'],
+])('the requests that replace `%s` work', (section, step) => {
+  const writeFile = (given: string) => `given: { ${given} }\nsteps: [{ ${step} }]`
+  const [, requests] = /instead: (.+)/.exec(problemLines(writeFile(section)).join('\n'))
+  const { scenario } = parseScenario(writeFile(`requests: ${requests}`), { file: 'f.yaml' })
+  expect(runWorkload(scenario).steps).toMatchObject([{ failures: [] }])
+})
+
+test('a guessed name for a unique value gets the name that exists', () => {
+  const text = "duration: 1s\nclients: [{ name: c, arrival: once, flow: [{ get: 'a/${job}' }] }]"
+  expect(problemLines(text)).toEqual([expect.stringContaining('write `${session}` for `${job}`')])
 })

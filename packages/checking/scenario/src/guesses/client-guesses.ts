@@ -50,6 +50,11 @@ function correctClient(client: Mapping): void {
   client.correctKeys(['login', 'auth', 'role', 'approle', 'user'], (value) =>
     isText(value) ? advise(`begin the \`flow\` with \`{ login: ${formatValue(value)} }\``) : undefined,
   )
+  client.correctKeys(['timeout', 'deadline'], (limit) =>
+    advise(
+      `to fail slower jobs, add \`expect: { thresholds: { job_time: [max<${formatValue(limit)}] } }\` at the top level`,
+    ),
+  )
   correctArrival(client)
   correctRetry(client)
   correctRows(client, 'flow')
@@ -66,6 +71,9 @@ function correctArrival(client: Mapping): void {
     const [count, rate] = [pick(value, ...JOB_COUNT_KEYS), client.get('rate')]
     if (value === 'poisson' && isText(rate))
       return { ...write({ arrival: { rate, executor: value } }), replaces: ['rate'] }
+    const burst = pick(value, 'burst')
+    if (isCount(burst) && pick(value, 'rate') === undefined)
+      return write({ arrival: 'once', sessions: burst }, ' to start the jobs together')
     if (!isCount(count)) return writeRate(value)
     const others = Object.entries(asObject(value)).filter(([key]) => !JOB_COUNT_KEYS.includes(key))
     return write(
@@ -79,6 +87,11 @@ function correctArrival(client: Mapping): void {
   client.child('arrival')?.correctKeys(INTERVAL_KEYS, (value) => {
     const rate = convertInterval(value)
     return rate === null ? undefined : write({ rate })
+  })
+  client.child('arrival')?.correctValue('rate', (value) => {
+    const [, count, word = ''] = (isText(value) && /^([\d.]+)\/(\w+)$/.exec(value)) || []
+    const unit = translate({ s: ['sec', 'second'], min: ['m', 'minute'], h: ['hr', 'hour'] }, word)
+    return unit === undefined ? undefined : write({ rate: `${count}/${unit}` })
   })
   client.correctKeys(JOB_COUNT_KEYS, (count, key) => {
     if (!isCount(count)) return undefined

@@ -30,6 +30,7 @@ export function correctGuesses(written: JsonValue, isSet: (path: Path) => boolea
   correctFaults(file)
   correctThresholds(file)
   addStandbys(file)
+  correctUniqueValues(file)
   enableAuthMethods(file)
   if (file.children('clients').length > 0 && !file.has('duration')) file.report('duration', MISSING_DURATION)
   return draft
@@ -80,6 +81,27 @@ const explainCount = (standbys: number, written: JsonValue): string =>
 function listRows(file: Mapping): readonly Mapping[] {
   const rows = [...file.children('steps'), ...file.children('clients').flatMap((client) => client.children('flow'))]
   return rows.flatMap((row) => [row, ...row.children('steps')])
+}
+
+/** Users guess these names for a value that differs for each job. */
+const UNIQUE_NAME = /\$\{(uuid|job|job_id|id|i|n|random|seq|counter|iteration|now)\}/g
+
+function correctUniqueValues(file: Mapping): void {
+  const rows = [...(file.child('given')?.children('requests') ?? []), ...listRows(file)]
+  const defined = [file.child('values'), ...rows.map((row) => row.child('save'))]
+  const isGuessed = (name: string): boolean => !defined.some((names) => names?.has(name))
+  for (const client of file.children('clients'))
+    for (const row of client.children('flow').flatMap((outer) => [outer, ...outer.children('steps')]))
+      for (const key of [...Object.keys(VERBS), 'body', 'query', 'expect'])
+        row.correctValue(key, (value) => {
+          const text = JSON.stringify(value)
+          const [guess] = [...text.matchAll(UNIQUE_NAME)].find(([, name = '']) => isGuessed(name)) ?? []
+          if (guess === undefined || text.includes(`$${guess}`)) return undefined
+          return {
+            entries: { [key]: JSON.parse(text.replaceAll(guess, '${session}')) as JsonValue },
+            advice: `write \`\${session}\` for \`${guess}\`; with a rate, each job has its own session`,
+          }
+        })
 }
 
 /** The sections of `given` that enable an auth method. */

@@ -33,6 +33,8 @@ function readTarget(name: FaultName | undefined, written: JsonValue | undefined)
 function correctTarget(row: Mapping, key: string, name: FaultName | undefined): void {
   if (name === undefined || faultSpec(name).target === 'cluster') return
   row.correctValue(key, (value) => {
+    if (value === 'standbys' || value === 'all')
+      return write({ [key]: readTarget(name, 'n1') }, ', and repeat the fault for each further node')
     const target = readTarget(name, value)
     return target === value || isJsonObject(value) ? undefined : write({ [key]: target })
   })

@@ -4,6 +4,7 @@ import { isJsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { VALID_KEY } from '../model/kv-keys.ts'
 import { formatValue } from '../problems/format-value.ts'
 import { advise, write, type Correction, type Mapping } from './draft.ts'
+import { correctMounts } from './mount-guesses.ts'
 import { isList, isText, pick } from './values.ts'
 
 export function correctGiven(given: Mapping): void {
@@ -11,6 +12,7 @@ export function correctGiven(given: Mapping): void {
   given.rename(['userpass'], 'users')
   given.rename(['kv'], 'secrets')
   for (const key of ['approles', 'users', 'policies', 'secrets']) given.correctValue(key, mapByName)
+  correctMounts(given)
   given.correctKeys(['tokens'], () =>
     advise(
       'create a token in `requests`, as in { post: auth/token/create, body: { policies: [POLICY] }, save: { NAME: auth.client_token } }',

@@ -150,15 +150,36 @@ function correctRequest(row: Mapping): void {
     isText(name) ? write({ save: { [name]: 'auth.client_token' } }) : undefined
   row.correctKeys(['save_token', 'save_as', 'store', 'register'], saveToken)
   row.correctValue('save', saveToken)
-  row.correctKeys(['headers'], () =>
-    advise('use `token`, `index`, `forward`, `inconsistent` or `wrap_ttl`, each of which sends one header'),
-  )
+  row.correctKeys(['headers'], correctHeaders)
   row.correctKeys(['timeout'], (within) => write({ expect: { within } }, ' to fail a slower request'))
   row.correctKeys(['until'], () =>
     advise('name the statuses to retry instead, as in `retry: { on: [404, 412], max: 10, min: 100ms }`'),
   )
   correctRetry(row)
   correctExpectation(row)
+}
+
+const HEADER_KEYS = {
+  token: ['x-vault-token'],
+  index: ['x-vault-index'],
+  forward: ['x-vault-forward'],
+  inconsistent: ['x-vault-inconsistent'],
+  wrap_ttl: ['x-vault-wrap-ttl'],
+}
+
+/** A token or an index is quoted only if it is the name of a saved value, because a literal token is a secret. */
+function correctHeaders(headers: JsonValue): Correction {
+  const written = Object.entries(asObject(headers))
+  const entries = written.flatMap(([header, value]) => {
+    const key = translate(HEADER_KEYS, header)
+    if (key === 'forward') return [[key, true]]
+    if (key !== 'token' && key !== 'index') return key === undefined ? [] : [[key, value]]
+    const name = isText(value) ? /^\$\{([\w-]+)\}$/.exec(value)?.[1] : undefined
+    return name === undefined ? [] : [[key, name]]
+  })
+  return entries.length > 0 && entries.length === written.length
+    ? write(Object.fromEntries(entries))
+    : advise('use `token`, `index`, `forward`, `inconsistent` or `wrap_ttl`, each of which sends one header')
 }
 
 /** No advice quotes a password or a secret ID, because errors end up in the logs of CI. */
