@@ -4,6 +4,7 @@ import { simulate, startCluster } from 'fourtwelve'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { sampleRows } from '../kit/long-tests.ts'
 import { BIN } from '../../packages/fourtwelve/test/start-process.ts'
 import { grade } from '../../packages/tools/grader/test/run-grade.ts'
 import { createSharedFolder } from '../kit/folders.ts'
@@ -44,16 +45,18 @@ const HOSTS = {
   },
 }
 
-test.each(Object.keys(HOSTS).flatMap((host) => [false, true].map((tls) => ({ host, tls }))))(
-  'a client can follow sys/leader, sys/ha-status and a redirect under $host (TLS: $tls)',
-  async ({ host, tls }) => {
-    expect(await HOSTS[host](tls)).toEqual({
-      leader: [true, 200],
-      active: { n0: true, n1: false, n2: false },
-      redirect: [true, 200],
-    })
-  },
-)
+test.each(
+  sampleRows(
+    3,
+    Object.keys(HOSTS).flatMap((host) => [false, true].map((tls) => ({ host, tls }))),
+  ),
+)('a client can follow sys/leader, sys/ha-status and a redirect under $host (TLS: $tls)', async ({ host, tls }) => {
+  expect(await HOSTS[host](tls)).toEqual({
+    leader: [true, 200],
+    active: { n0: true, n1: false, n2: false },
+    redirect: [true, 200],
+  })
+})
 
 test.each(['n0', 'n0.fourtwelve.invalid'])('under simulate, a jwt mount finds the keys of the cluster at %s', (host) =>
   simulate({ lag: '0s' }, async ({ url, token }) => {

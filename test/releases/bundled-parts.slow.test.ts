@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { createFolder } from '../kit/folders.ts'
-import { leaveRowsToLong } from '../kit/long-tests.ts'
+import { sampleRows } from '../kit/long-tests.ts'
 import { runOnFiles } from './releases.ts'
 
 /** Scenario 14 had a wait up to 1.7.0. */
@@ -15,7 +15,7 @@ const WITH_WAIT = 'fuzz scenarios/14'
 /** These scenarios were rewritten in shorter forms, such as `login`, after 2.1.0. */
 const REWRITTEN = /scenarios\/(05|13|23|28|29|30|31|33|34|37|38|40|43|45|46|53)/
 
-test.each<[string, string[]]>([
+const RELEASES: readonly [string, string[]][] = [
   // Scenario 47 has waited for 3s instead of 2s since 1.3.0.
   ['de84f95', [WITH_WAIT, 'fuzz scenarios/47']],
   ['f4222ad', [WITH_WAIT]],
@@ -26,25 +26,30 @@ test.each<[string, string[]]>([
   ['6f13d49', [WITH_WAIT]],
   ['7cb5acf', []],
   ['5adfc4a', []],
-  ...leaveRowsToLong<[string, string[]]>([['87daef7', []]]),
+  ['87daef7', []],
   ['cf9b166', []],
   ['8aad922', []],
-])('the parts of %s continue, except for changed scenarios such as %j', async (release, changed) => {
-  const folder = createFolder('fourtwelve-release-')
-  const file = join(folder, 'part.json')
-  const recorded = gunzipSync(readFileSync(new URL(`${release}/bundled-parts.json.gz`, import.meta.url)))
-  const parts = Object.entries<{ digest: string }>(JSON.parse(recorded.toString()))
-  expect(parts.length).toBeGreaterThan(60)
-  const refused = []
-  for (const [line, part] of parts.filter(([line]) => !REWRITTEN.test(line))) {
-    writeFileSync(file, JSON.stringify({ ...part, finished: false }))
-    const { out, err } = await runOnFiles(release, [...line.split(' '), '--save', file])
-    if (err.includes('the scenario has changed')) refused.push(line.split('-')[0])
-    else {
-      const { finished, digest, earlier_digests = [] } = JSON.parse(out)
-      expect(finished, line).toBe(true)
-      expect([digest, ...earlier_digests], line).toContain(part.digest)
+]
+
+test.each(sampleRows(6, RELEASES))(
+  'the parts of %s continue, except for changed scenarios such as %j',
+  async (release, changed) => {
+    const folder = createFolder('fourtwelve-release-')
+    const file = join(folder, 'part.json')
+    const recorded = gunzipSync(readFileSync(new URL(`${release}/bundled-parts.json.gz`, import.meta.url)))
+    const parts = Object.entries<{ digest: string }>(JSON.parse(recorded.toString()))
+    expect(parts.length).toBeGreaterThan(60)
+    const refused = []
+    for (const [line, part] of parts.filter(([line]) => !REWRITTEN.test(line))) {
+      writeFileSync(file, JSON.stringify({ ...part, finished: false }))
+      const { out, err } = await runOnFiles(release, [...line.split(' '), '--save', file])
+      if (err.includes('the scenario has changed')) refused.push(line.split('-')[0])
+      else {
+        const { finished, digest, earlier_digests = [] } = JSON.parse(out)
+        expect(finished, line).toBe(true)
+        expect([digest, ...earlier_digests], line).toContain(part.digest)
+      }
     }
-  }
-  expect(refused, 'after rewording a scenario, add its former wording to shards/saved-wordings.json').toEqual(changed)
-})
+    expect(refused, 'after rewording a scenario, add its former wording to shards/saved-wordings.json').toEqual(changed)
+  },
+)

@@ -1,15 +1,25 @@
 /** Writes a page of each kind to disk, and opens them in a browser. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect } from 'vitest'
+import { afterAll, beforeAll, expect, inject } from 'vitest'
 import { command } from '../../../packages/fourtwelve/test/memory-io.ts'
+import { installOnce } from '../../kit/installing.ts'
 import { launch, openPage, type WatchedPage } from './browser.ts'
 
 export const REPORT = 'report.html'
+
+/** The test files of a run share the pages of these commands. */
+const VIEWS = {
+  playground: ['playground', '--out', REPORT],
+  steps: ['run', 'scenarios/01-fresh-token-on-lagging-standby.yaml', '--report', REPORT],
+  workload: ['run', 'scenarios/30-rolling-restart-under-load.yaml', '--report', REPORT],
+  comparison: ['compare', '--runs', '1', '--only', 'none,go,sticky,proxy-retry', '--report', REPORT],
+  sweep: ['sweep', '--over', 'lag=1s..3s', '--only', 'none,batch', '--report', REPORT],
+}
 
 async function report(...argv: readonly string[]): Promise<string> {
   const scenarios = argv.filter((path) => path.endsWith('.yaml'))
@@ -31,12 +41,11 @@ export function saveViews() {
     writeFileSync(join(folder, `${view}.html`), await report(...argv))
   beforeAll(async () => {
     browser = await launch()
-    const out = ['--report', REPORT]
-    await save('playground', 'playground', '--out', REPORT)
-    await save('steps', 'run', 'scenarios/01-fresh-token-on-lagging-standby.yaml', ...out)
-    await save('workload', 'run', 'scenarios/30-rolling-restart-under-load.yaml', ...out)
-    await save('comparison', 'compare', '--runs', '1', '--only', 'none,go,sticky,proxy-retry', ...out)
-    await save('sweep', 'sweep', '--over', 'lag=1s..3s', '--only', 'none,batch', ...out)
+    for (const [view, argv] of Object.entries(VIEWS)) {
+      const shared = join(inject('runFolder'), `${view}.html`)
+      await installOnce(shared, async () => writeFileSync(shared, await report(...argv)))
+      copyFileSync(shared, join(folder, `${view}.html`))
+    }
   })
   afterAll(async () => {
     await browser.close()

@@ -4,6 +4,7 @@ import { startCluster } from 'fourtwelve'
 import { readFileSync } from 'node:fs'
 import type { Locator, Page } from 'playwright-core'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { sampleRows } from '../../kit/long-tests.ts'
 import { command } from '../../../packages/fourtwelve/test/memory-io.ts'
 import { hasBrowser } from './browser.ts'
 import { REPORT, saveViews, settled } from './saved-views.ts'
@@ -149,12 +150,14 @@ describe.skipIf(!hasBrowser())('a page', () => {
     await page.getByRole('img', { name: /^Job 47 with 250 ms/ }).waitFor()
   })
 
-  it.each([
-    [[], '#lag=3.5s&with=retry', 'go'],
-    [['--dialect', 'openbao'], '#dialect=openbao&lag=1.5s&with=wait', 'await-state+longer-wait'],
-    [['--platform', 'kubernetes'], '', 'none'],
-    [[FILE_WITH_LINKS], '', 'none'],
-  ])('of playground %j%s prints a command that gives its counts', async (flags, hash, mitigation) => {
+  it.each(
+    sampleRows(4, [
+      [[], '#lag=3.5s&with=retry', 'go'],
+      [['--dialect', 'openbao'], '#dialect=openbao&lag=1.5s&with=wait', 'await-state+longer-wait'],
+      [['--platform', 'kubernetes'], '', 'none'],
+      [[FILE_WITH_LINKS], '', 'none'],
+    ]),
+  )('of playground %j%s prints a command that gives its counts', async (flags, hash, mitigation) => {
     await save('own', 'playground', ...flags, '--out', REPORT)
     const { page } = await open('own', hash, CLIPBOARD)
     await page.locator('.identity', { hasNotText: '…' }).waitFor()

@@ -12,20 +12,19 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, afterEach, expect, test } from 'vitest'
 import { README_COMMAND } from '../../../bench/dist/speed/readme-command.js'
-import { leaveRowsToLong } from '../../kit/long-tests.ts'
+import { leaveRowsToLong, sampleRows } from '../../kit/long-tests.ts'
 import { extendTimeout } from '../../kit/timeouts.ts'
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 const FILES = [
   'README.md',
-  'docs/tutorial.md',
   'docs/guides/scenarios.md',
-  ...leaveRowsToLong(['docs/guides/compare.md', 'docs/guides/sweep.md']),
-  'docs/412.md',
   'docs/guides/explain.md',
   'docs/reference/live-cluster.md',
   'scenarios/README.md',
   'docs/guides/fuzzing.md',
+  ...sampleRows(2, ['docs/tutorial.md', 'docs/412.md']),
+  ...leaveRowsToLong(['docs/guides/compare.md', 'docs/guides/sweep.md']),
 ]
 const FILES_WITH_INLINE_COMMANDS = ['README.md', 'docs/412.md']
 /** The commands of one file. */

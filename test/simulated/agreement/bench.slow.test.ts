@@ -17,7 +17,7 @@ describe('rare conditions', () => {
   })
 })
 
-test.each(UNCOUNTED)('a file with $name does not pass', async ({ file }) => {
+test.each(sampleRows(2, UNCOUNTED))('a file with $name does not pass', async ({ file }) => {
   // `bench` judges only jobs, so a failed step makes it inconclusive.
   expect((await ask(file, CHECK)).code).toBe('steps' in file ? 2 : 3)
 })

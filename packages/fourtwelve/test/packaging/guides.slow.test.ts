@@ -6,7 +6,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { IS_LONG, leaveRowsToLong, leaveToLong } from '../../../../test/kit/long-tests.ts'
+import { IS_LONG, leaveRowsToLong, leaveToLong, sampleRows } from '../../../../test/kit/long-tests.ts'
 import { testInstalledPackage } from './installed-package.ts'
 import { convertForJest, PROPERTY_GUIDE, readExamples, readPage, writeExamples } from './manual-examples.ts'
 import { cloneRepository, folder, must, run } from './packed-package.ts'
@@ -232,10 +232,12 @@ describe.each([['new', NEW], ['old', OLD], ...leaveRowsToLong([['newest', NEWEST
       testInstalledPackage(join(home, 'from-git'))
     })
 
-    test.each([
-      ['with pnpm', 'vitest fast-check', 'pnpm install --frozen-lockfile && pnpm exec vitest run'],
-      ['with Yarn', 'vitest vite fast-check', 'yarn install --immutable && yarn vitest run'],
-    ])("%s, the README's test works too", async (use, others, command) => {
+    test.each(
+      sampleRows(2, [
+        ['with pnpm', 'vitest fast-check', 'pnpm install --frozen-lockfile && pnpm exec vitest run'],
+        ['with Yarn', 'vitest vite fast-check', 'yarn install --immutable && yarn vitest run'],
+      ]),
+    )("%s, the README's test works too", async (use, others, command) => {
       // Yarn does not read the registry from npm's configuration.
       const registry = await must('npm config get registry 2>/dev/null')
       writeFileSync(join(home, '.yarnrc.yml'), `npmRegistryServer: ${registry}\nenableTelemetry: false\n`)

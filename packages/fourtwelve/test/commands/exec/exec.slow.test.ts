@@ -4,6 +4,7 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { sampleRows } from '../../../../../test/kit/long-tests.ts'
 import { BIN, startIn } from '../../start-process.ts'
 
 const exec = (...argv: readonly string[]): ReturnType<ReturnType<typeof startIn>> => startIn('.')('exec', ...argv)
@@ -290,11 +291,13 @@ function execWithTokens(text: string, ...flags: readonly string[]): ReturnType<t
   )
 }
 
-test.each([
-  ['token', `await send(active, 'auth/token/revoke', { token: TOKEN })`, 'TOKEN'],
-  ["token's parent", `await send(active, 'auth/token/revoke', { token: TOKEN })`, 'BATCH'],
-  ['policy', `await send(active, 'sys/policies/acl/app', { policy: '# none' })`, 'TOKEN'],
-])('names a request that a standby allowed because it lacked a write to the %s', (_, revoke, token) => {
+test.each(
+  sampleRows(3, [
+    ['token', `await send(active, 'auth/token/revoke', { token: TOKEN })`, 'TOKEN'],
+    ["token's parent", `await send(active, 'auth/token/revoke', { token: TOKEN })`, 'BATCH'],
+    ['policy', `await send(active, 'sys/policies/acl/app', { policy: '# none' })`, 'TOKEN'],
+  ]),
+)('names a request that a standby allowed because it lacked a write to the %s', (_, revoke, token) => {
   const { out, err } = execWithTokens(`${revoke}
     await send(standby, 'sys/mounts')
     for (const address of [standby, active]) console.log((await send(address, 'secret/data/a', undefined, ${token})).status)

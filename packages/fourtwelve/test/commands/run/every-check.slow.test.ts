@@ -3,6 +3,7 @@
 import { scenarioJsonSchema } from '@fourtwelve/scenario'
 import { startCluster } from 'fourtwelve'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { sampleRows } from '../../../../../test/kit/long-tests.ts'
 import { AGGREGATES } from '../../../../checking/scenario/dist/model/metric-expression.js'
 import { against } from '../../../../tools/real-run/test/against.ts'
 import { runOn } from './files.ts'
@@ -73,7 +74,9 @@ describe.each(Object.entries(COMMANDS))('%s', (command, run) => {
     return /Not checked.*/.exec(text)?.[0] ?? 'a plain pass'
   }
 
-  test.for([...SHARING, ...OF_RUNS].map((one) => [one.title, one] as const))('%s is no plain pass', async ([, one]) => {
+  // Each call of `fuzz` starts a thread, and judges the file with the code of `run`.
+  const violations = sampleRows(command === 'fuzz' ? 4 : 1, [...SHARING, ...OF_RUNS])
+  test.for(violations.map((one) => [one.title, one] as const))('%s is no plain pass', async ([, one]) => {
     expect(await judge(one)).toBeOneOf(['violated', expect.stringContaining(one.name)])
   })
 
