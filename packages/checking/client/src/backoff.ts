@@ -9,20 +9,25 @@ const NO_JITTER = { min: 1, max: 1 }
 const WAIT_MAX = 2 ** 45
 
 /** Returns the wait before the retry with this number, counted from 1. `unit` is a random number from 0 to 1. */
-export function computeWait(retry: Backoff, number: number, unit: number): Micros {
+export const computeWait = (retry: Backoff, number: number, unit: number): Micros =>
+  limitWait(retry, applyFormula(retry, number, unit))
+
+export const limitWait = ({ waitLimit }: Backoff, wait: number): Micros => micros(Math.min(wait, waitLimit ?? WAIT_MAX))
+
+function applyFormula(retry: Backoff, number: number, unit: number): number {
   switch (retry.kind) {
     case 'linear-jitter': {
       const spread = Math.max(0, retry.maxWait - retry.minWait)
-      return micros(Math.min(number * (retry.minWait + unit * spread), retry.waitLimit ?? WAIT_MAX))
+      return number * (retry.minWait + unit * spread)
     }
     case 'listed':
-      return retry.waits[Math.min(number, retry.waits.length) - 1] ?? micros(0)
+      return retry.waits[Math.min(number, retry.waits.length) - 1] ?? 0
     case 'exponential': {
       const { base, factor, cap, skipsFirstWait = false, jitter = NO_JITTER } = retry
-      if (skipsFirstWait && number === 1) return micros(0)
+      if (skipsFirstWait && number === 1) return 0
       const full = Math.min(base * factor ** (number - 1), cap ?? WAIT_MAX)
       const [min, max] = [Math.max(base, full * jitter.min), Math.max(base, full * jitter.max)]
-      return micros(min + unit * (max - min))
+      return min + unit * (max - min)
     }
   }
 }

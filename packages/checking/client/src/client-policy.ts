@@ -45,6 +45,8 @@ export type Retries = RetriedErrors & Backoff
 export type Backoff = (LinearBackoff | ExponentialBackoff | ListedBackoff) & {
   /** If this rule is omitted, the client ignores the header Retry-After. */
   readonly retryAfter?: RetryAfterRule
+  /** A longer wait is shortened to this time, even if Retry-After asks for it. */
+  readonly waitLimit?: Micros
 }
 
 /**
@@ -56,8 +58,6 @@ interface LinearBackoff {
   readonly minWait: Micros
   /** If `maxWait` is below `minWait`, every wait is a multiple of `minWait`, as in go-retryablehttp. */
   readonly maxWait: Micros
-  /** A longer wait is shortened to this time. go-retryablehttp's LinearJitterBackoff has no such limit. */
-  readonly waitLimit?: Micros
 }
 
 /** The n-th wait is the n-th of `waits`. Further retries repeat the last wait. */

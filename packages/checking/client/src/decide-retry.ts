@@ -4,7 +4,7 @@
  */
 
 import { micros, seconds, type Micros, type NodeId, type VaultRequest } from '@fourtwelve/protocol'
-import { computeWait } from './backoff.ts'
+import { computeWait, limitWait } from './backoff.ts'
 import { NO_TIMEOUT, type ClientPolicy, type RetryPolicy } from './client-policy.ts'
 
 export interface Attempt {
@@ -76,7 +76,7 @@ function retryWait(retry: RetryPolicy, { number, status, retryAfter }: Attempt, 
   const own = isRetried && number <= retry.max ? computeWait(retry, number, unit) : null
   if (own === null || asked === null) return own
   const obeys = retry.retryAfter === 'go' ? isThrottled : retry.retryAfter === 'urllib3' && asked > 0
-  return obeys ? asked : own
+  return obeys ? limitWait(retry, asked) : own
 }
 
 /** Vault sends whole seconds, never a date. */

@@ -89,10 +89,11 @@ test.each([
   expect(listWaits(readPolicy(keys), 0)).toEqual(waits.map(milliseconds))
 })
 
-test('`max_wait` does not shorten a wait that the server asks for', () => {
+test('`max_wait` also caps a wait that the server asks for', () => {
   const attempt = { number: 1, elapsed: micros(0), status: 429, retryAfter: '2' }
-  const policy = readPolicy('mitigation: go, retry: { max_wait: 100ms }')
-  expect(decide(policy, attempt, 0)).toEqual({ kind: 'retry', after: seconds(2) })
+  const decideWith = (cap: string) => decide(readPolicy(`mitigation: go, retry: { max_wait: ${cap} }`), attempt, 0)
+  expect(decideWith('100ms')).toEqual({ kind: 'retry', after: milliseconds(100) })
+  expect(decideWith('5s')).toEqual({ kind: 'retry', after: seconds(2) })
 })
 
 test.each([

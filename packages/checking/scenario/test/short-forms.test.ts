@@ -177,6 +177,13 @@ describe.each(BOTH)('in %s', (_, write) => {
     expect(Math.floor((calls[1].t - calls[0].t) / 100_000)).toBe(15)
   })
 
+  test('`node: standby` is refused if it would leave out a slower standby', () => {
+    const listWith = (lag: string) => listProblems(write(`{ wait: 1s }, { ${READ}, node: standby, repeat: 2 }`, lag))
+    const error = expect.stringMatching(/\.1\.node: `standby` is always n1, but n2 lags more: write `node: n2`/)
+    expect(['lag: { n2: 2s }', 'lag: { default: 2s, n1: 1s }'].map(listWith)).toEqual([[error], [error]])
+    expect(['lag: { n1: 2s, n2: 50ms }', 'lag: { links: { n0->n2: 2s } }'].flatMap(listWith)).toEqual([])
+  })
+
   test('`active` and `standby` follow a failover', () => {
     const pair = '{ get: sys/health, node: active }, { get: sys/health, node: standby, expect: 473 }'
     const more = 'faults: [{ at: 100ms, do: step-down }]'
@@ -253,4 +260,13 @@ test('the writer and the reader of a hand-over keep their own tokens', () => {
   - { name: w, arrival: once, routing: n0, flow: [{ login: ci, hand_over: x }, { post: auth/token/revoke-self }] }
   - { name: r, arrival: { per_hand_over: 1, ahead: 1s }, routing: n0, flow: [{ login: ci }, { ${READ}, after: x, pause: 1s, repeat: 2 }] }`)
   expect(replies.map(({ status }) => status)).toEqual([200, 200, 204, 200, 200])
+})
+
+test('a job that waits for a login does not continue as root', () => {
+  const write = (ofLogin: string, ofRead: string): string => `${HEAD}lag: 1s\nclients:
+  - { name: w, arrival: once, routing: n0, flow: [{ login: ci, hand_over: x${ofLogin} }] }
+  - { name: r, arrival: { per_hand_over: 1 }, routing: n1, flow: [{ ${READ}, after: x${ofRead} }] }`
+  expect(listProblems(write('', ''))).toEqual([expect.stringMatching(/clients\.1\.flow\.0: .* runs as root/)])
+  expect(listStatuses(write(', save: { handed: auth.client_token }', ', token: handed'))).toEqual([200, 412])
+  expect(listStatuses(write('', ', token: root'))).toEqual([200, 200])
 })

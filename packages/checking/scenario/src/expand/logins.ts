@@ -37,10 +37,25 @@ export function prepareLogins(
     return name
   }
 
-  function expandSection([row, ...later]: readonly Row[]): readonly Row[] {
+  const handed = new Set(rows.flatMap(({ value }) => (value['login'] === undefined ? [] : [value['hand_over']])))
+
+  /** Every standby has the root token, so a job that waits for a login and continues as root would pass at any lag. */
+  function refuseRootAfterLogin(section: readonly Row[]): void {
+    const from = section.findIndex(({ value: { after } }) => after !== undefined && handed.has(after))
+    const asRoot = from < 0 ? undefined : section.slice(from).find(needsToken)
+    const message =
+      'a `login` gives its token only to its own job, so this request runs as root: add `save: { handed: auth.client_token }` to the login and `token: handed` here, or `token: root` if that is intended'
+    if (asRoot !== undefined) report(problem(asRoot.path, message))
+  }
+
+  function expandSection(section: readonly Row[]): readonly Row[] {
+    const [row, ...later] = section
     if (row === undefined) return []
     const { login: account, ...keys } = row.value
-    if (typeof account !== 'string') return [row, ...later]
+    if (typeof account !== 'string') {
+      refuseRootAfterLogin(section)
+      return section
+    }
     for (const {
       value: { token },
       path,
@@ -50,7 +65,6 @@ export function prepareLogins(
         report(problem([...path, 'token'], message))
       }
     const { post, credentials } = findAccount(given, account, row, report)
-    const needsToken = ({ value }: Row): boolean => isRequestRow(value) && value['token'] === undefined
     const name = later.some(needsToken) && mayReturnToken(keys) ? nameToken(account) : null
     const value = {
       post: escapePlaceholders(post),
@@ -68,6 +82,8 @@ export function prepareLogins(
 
   return (list) => splitAtLogins(list).flatMap(expandSection)
 }
+
+const needsToken = ({ value }: Row): boolean => isRequestRow(value) && value['token'] === undefined
 
 /** Splits a list before each login. */
 function splitAtLogins(rows: readonly Row[]): readonly (readonly Row[])[] {

@@ -47,6 +47,7 @@ export function resolvePolicy(
     : { statuses: stated.on ?? [dialect.behind.status], retryServerErrors: false, statusesIfAsked: [] }
   const retry: Retries = {
     ...chooseBackoff(preset ?? PROGRAMS[isProgramGuessed ? 'other' : program].backoff, stated),
+    ...(stated.maxWait === null ? {} : { waitLimit: stated.maxWait }),
     max,
     statuses,
     retryServerErrors,
@@ -55,30 +56,22 @@ export function resolvePolicy(
   return { ...policy, retry }
 }
 
-/** `formula` is that of the preset or the program. No wait exceeds `maxWait`, even if `min` does. */
-function chooseBackoff(formula: Backoff | undefined, stated: RetryOverride): Backoff {
-  const { waits, factor, min, maxWait } = stated
-  const limit = (wait: Micros): Micros => micros(Math.min(wait, maxWait ?? Infinity))
-  if (waits !== undefined) return { kind: 'listed', waits: waits.map(limit) }
-  if (factor !== undefined)
-    return { kind: 'exponential', base: limit(min ?? findBase(formula ?? GO_RETRY)), factor, cap: maxWait }
-  if (formula === undefined && min !== null) return { kind: 'listed', waits: [limit(min)] }
+/** `formula` is that of the preset or the program. */
+function chooseBackoff(formula: Backoff | undefined, { waits, factor, min, maxWait }: RetryOverride): Backoff {
   const own = formula ?? GO_RETRY
-  if (own.kind === 'listed') return { ...own, waits: own.waits.map(limit) }
+  if (waits !== undefined) return { kind: 'listed', waits }
+  if (factor !== undefined) return { kind: 'exponential', base: min ?? findBase(own), factor, cap: null }
+  if (formula === undefined && min !== null) return { kind: 'listed', waits: [min] }
+  if (own.kind === 'listed') return own
   if (own.kind === 'exponential')
     return {
       ...own,
-      base: limit(min ?? own.base),
+      base: min ?? own.base,
       cap: maxWait ?? own.cap,
       ...(min === null ? {} : { skipsFirstWait: false }),
     }
   const minWait = min ?? own.minWait
-  return {
-    ...own,
-    minWait,
-    maxWait: maxWait ?? micros(Math.max(minWait, own.maxWait)),
-    ...(maxWait === null ? {} : { waitLimit: maxWait }),
-  }
+  return { ...own, minWait, maxWait: maxWait ?? micros(Math.max(minWait, own.maxWait)) }
 }
 
 /** Returns the wait from which a formula's later waits grow. */

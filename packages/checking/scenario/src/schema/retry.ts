@@ -32,7 +32,7 @@ export const retry: z.ZodType<RetryOverride | undefined> = strictObject({
     .describe('The number of retries. `waits` is cut off there, or repeats its last value.'),
   min: duration.optional().describe('The first and shortest wait before a retry.'),
   factor: z.number().min(1).max(FACTOR_MAX).optional().describe('Each wait is this many times the previous wait.'),
-  max_wait: duration.optional().describe('The longest wait before any retry, unless the client obeys a Retry-After.'),
+  max_wait: duration.optional().describe('The longest wait before any retry, even after a Retry-After.'),
   on: z
     .array(retriedStatus)
     .min(1)

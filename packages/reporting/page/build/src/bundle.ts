@@ -18,7 +18,7 @@ const withoutKeyDescriptions: Plugin = {
     handler: (code) =>
       code
         .replaceAll(/\.describe\((?:'(?:[^'\\\n]|\\.)*'|"[^"\\\n]*"|`[^`\\\n]*`)\)/g, '')
-        .replaceAll(/^ *\.meta\(\{.*\}\)$/gm, ''),
+        .replaceAll(/^ *\.meta\(\{(?:.*|\n(?:.*,\n)+ *)\}\)$/gm, ''),
   },
 }
 
@@ -52,15 +52,17 @@ const withoutFaultHelp: Plugin = {
 const withoutAdvice: Plugin = {
   name: 'without-advice',
   transform: {
-    filter: { id: /scenario.dist.parse.(?:parse-scenario|validate-text|yaml-source)\.js/ },
+    filter: { id: /scenario.dist.\w+.(?:parse-scenario|validate-text|yaml-source|closest-match|explain-issues)\.js/ },
     handler: (code) =>
       code
         .replace('correct: correctGuesses,', '')
         .replace('[findRetryWarnings, ', '[')
         .replace(/explainMisplacedKey\([^)]*\)/, 'finding.message')
+        .replace('program !== undefined', 'false')
+        .replace(/\$\{fix\}\$\{orField\}/, '')
         .replace('explainYamlError(error)', 'error.message')
         .replace('explainLine(line) ?? message', 'message')
-        .replace('warn === undefined', 'true'),
+        .replaceAll(/warn === undefined|word\.length > LONGEST_WORD|choices\.length <= LISTED_MAX/g, 'true'),
   },
 }
 

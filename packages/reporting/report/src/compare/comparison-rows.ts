@@ -29,7 +29,7 @@ import {
   type Workload,
 } from '@fourtwelve/comparison'
 import { formatDuration, micros, MICROS_PER_MS, type Micros } from '@fourtwelve/protocol'
-import type { ClientLoad, Part } from '@fourtwelve/scenario'
+import { hasOwnRetries, type ClientLoad, type Part } from '@fourtwelve/scenario'
 
 export interface FigureRow {
   readonly mitigation: string
@@ -122,7 +122,9 @@ export function comparisonRow(
     verdict,
     obstacle: findObstacle(mitigation, scenario),
     clients:
-      name === 'none' && scenario.clients.some((client) => client.mitigation !== name) ? null : clientsOf(mitigation),
+      name === 'none' && scenario.clients.some((client) => client.mitigation !== name || hasOwnRetries(client))
+        ? null
+        : clientsOf(mitigation),
     code: writeCode(mitigation, scenario),
     rejections: totals.rejections,
     works_across_clusters: across === null ? null : across.token.has(name) || across.secret.has(name),
