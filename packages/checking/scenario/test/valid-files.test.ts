@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { DEFAULT_SERVER_CONFIG, micros, milliseconds, seconds, SWITCHES } from '@fourtwelve/protocol'
-import { scenarioJsonSchema, parseScenario, ROOT_WRITE, STARTER_SCENARIO } from '@fourtwelve/scenario'
+import { scenarioJsonSchema, ROOT_WRITE, STARTER_SCENARIO } from '@fourtwelve/scenario'
 import { goodScenario, LEAST } from './read-valid-file.ts'
 
 const constant = (value: number): object => ({

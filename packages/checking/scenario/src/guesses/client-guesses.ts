@@ -103,8 +103,10 @@ function correctArrival(client: Mapping): void {
     const steadily = `\`arrival: { rate: 10/s }, flows_max: ${count}\``
     return write({ arrival: 'once', sessions: count }, ` to start the jobs together, or ${steadily} to spread them`)
   })
-  if (!client.has('arrival') && client.has('flow'))
-    client.report('arrival', 'missing: add `arrival: { rate: 10/s }`, or `arrival: once`', { arrival: 'once' })
+  if (client.has('arrival') || !client.has('flow')) return
+  if (client.children('flow').some((row) => row.has('after')))
+    client.report('arrival', 'missing: add `arrival: { per_hand_over: 1 }`', { arrival: { per_hand_over: 1 } })
+  else client.report('arrival', 'missing: add `arrival: { rate: 10/s }`, or `arrival: once`', { arrival: 'once' })
 }
 
 /** Returns the rate of one job in each interval, or null if the value is not a duration. */
