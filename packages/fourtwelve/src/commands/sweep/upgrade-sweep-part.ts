@@ -34,7 +34,10 @@ function asReleased(parsed: Scenario): object {
 /** Lists the samples that a digest of formats 2 to 4 may describe. Those formats size a file like a built-in job. */
 const listSamples = (sample: Workload, { duration }: Scenario): readonly Scenario[] =>
   [sample, fitJobs({ ...getUnchanged(sample), duration, isBuiltIn: true })].map(
-    ({ unchanged: _unchanged, isBuiltIn: _isBuiltIn, skipsIdleTime: _skips, ...released }) => released,
+    ({ unchanged: _unchanged, isBuiltIn: _isBuiltIn, skipsIdleTime: _skips, ...released }) => ({
+      ...released,
+      clients: released.clients.map(({ isProgramGuessed: _isGuessed, ...client }) => client),
+    }),
   )
 
 export interface Work {
