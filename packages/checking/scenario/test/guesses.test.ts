@@ -236,3 +236,8 @@ test('a guessed name for a unique value gets the name that exists', () => {
   const text = "duration: 1s\nclients: [{ name: c, arrival: once, flow: [{ get: 'a/${job}' }] }]"
   expect(problemLines(text)).toEqual([expect.stringContaining('write `${session}` for `${job}`')])
 })
+
+test('a login by another auth method is not silently turned into that of an AppRole', () => {
+  const lines = problemLines(writeStep('login: { method: kubernetes, role: api }'))
+  expect(lines).toContainEqual(expect.stringContaining('write `post: auth/kubernetes/login`'))
+})

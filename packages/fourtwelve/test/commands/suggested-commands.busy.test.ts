@@ -15,7 +15,7 @@ const BAD_INPUT = 4
 /** These commands only simulate or read files, so the test runs them. It only parses the arguments of the others. */
 const RUNNABLE = new Set(['run', 'compare', 'fuzz', 'init', 'check', 'import', 'explain'])
 const PLACEHOLDER = /^\$|^[A-Z]+\d?$|\.\.\./
-/** Fewer runs do not change which arguments are accepted. */
+/** Fewer runs and mitigations do not change which arguments are accepted. */
 const SHORTENERS: Record<string, readonly string[]> = { compare: ['--runs', '1'], fuzz: ['--for', '1s'] }
 
 const folder = createSharedFolder('fourtwelve-suggestions-')
@@ -61,7 +61,8 @@ async function findRefusal(words: readonly string[]) {
   if (!canRun) return parseArguments(words)
   const shortener = SHORTENERS[name] ?? []
   const isShort = words.includes('--seeds') || words.includes(shortener[0])
-  const { code, err } = start(...words, ...(isShort ? [] : shortener))
+  const hasEveryRow = name === 'compare' && !words.includes('--only') && !words.includes('--all')
+  const { code, err } = start(...words, ...(isShort ? [] : shortener), ...(hasEveryRow ? ['--only', 'none'] : []))
   return code === BAD_INPUT ? err : null
 }
 

@@ -186,6 +186,12 @@ function correctHeaders(headers: JsonValue): Correction {
 function correctLogin(row: Mapping): void {
   const fromGiven = ', which takes the credentials from `given`'
   row.correctValue('login', (value) => {
+    const method = pick(value, 'method', 'type')
+    if (method === 'kubernetes' || method === 'jwt')
+      return {
+        entries: { post: `auth/${method}/login` },
+        advice: `takes only a user or an AppRole: name one of \`given\`, or write \`post: auth/${method}/login\` with \`role\` and \`jwt\` in its \`body\`, and save its token`,
+      }
     const account = pick(value, ...ACCOUNT_KEYS, 'userpass', 'name', 'role_id')
     return isText(account) && pick(value, 'role_id') !== account
       ? write({ login: account }, fromGiven)
