@@ -227,6 +227,7 @@ const OTHER_JSON: Readonly<Record<string, readonly string[]>> = {
   'what fourtwelve itself has just written, or was built with': [
     'checking/fuzzer/src/reductions.ts',
     'checking/fuzzer/src/unroll.ts',
+    'checking/scenario/src/guesses/correct-guesses.ts',
     'checking/scenario/src/schema/json-schema.ts',
     'checking/scenario/src/schema/strict-object.ts',
     'reporting/page/src/frame/come-alive.ts',

@@ -144,5 +144,5 @@ test.each(['60', '80'])('help keeps its columns and its YAML in %s columns', asy
   expect(await help('compare')).toMatch(/read-your-writes-retry-5 {2,}send/)
   expect(await help('ctl')).toMatch(/hold \[options\] \[link\] {2,}make/)
   const [, example = ''] = /are optional\):\n([^]*?)\n\n/.exec(await help('serve')) ?? []
-  expect(parse(example)).toMatchObject({ election_timeout: '5s', given: { requests: [{}, {}, {}] } })
+  expect(parse(example)).toMatchObject({ election_timeout: '5s', given: { approles: { ci: {} }, requests: [{}] } })
 })

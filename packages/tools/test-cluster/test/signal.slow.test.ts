@@ -113,7 +113,8 @@ test('calls that wait long behind a simulation share one warning, which names si
   const checkHealth = async ({ url }) => (await fetch(`${url}/v1/sys/health`)).text()
   const controller = new AbortController()
   const blocking = simulate({ signal: controller.signal }, async (cluster) => {
-    for (;;) await checkHealth(cluster).then(() => realTime.sleep(1_000))
+    // The abort cannot end a wait in real time, so a later request would reach the next simulation.
+    while (!controller.signal.aborted) await checkHealth(cluster).then(() => realTime.sleep(1_000))
   }).catch(String)
   const waiting = [simulate({}, checkHealth), simulate({}, checkHealth)]
   await once(process, 'warning')

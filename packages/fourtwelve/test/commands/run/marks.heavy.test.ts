@@ -171,7 +171,9 @@ describe('a step', () => {
 })
 
 describe('the table of steps', () => {
-  const fill = (steps: number): string[] => Array.from({ length: steps }, () => 'node: n0, get: sys/mounts')
+  /** Neighboring steps differ, so that the table does not fold them. */
+  const fill = (steps: number): string[] =>
+    Array.from({ length: steps }, (_, at) => `node: n0, get: sys/mounts, query: { a: '${at}' }`)
 
   test('has all of 40 steps', async () => {
     expect((await run(asSteps(fill(40)))).out.match(/GET sys\/mounts/g)).toHaveLength(40)
