@@ -173,10 +173,10 @@ describe('a step', () => {
 describe('the table of steps', () => {
   /** Neighboring steps differ, so that the table does not fold them. */
   const fill = (steps: number): string[] =>
-    Array.from({ length: steps }, (_, at) => `node: n0, get: sys/mounts, query: { a: '${at}' }`)
+    Array.from({ length: steps }, (_, at) => `node: n0, put: cubbyhole/a${at}, body: { a: 1 }`)
 
   test('has all of 40 steps', async () => {
-    expect((await run(asSteps(fill(40)))).out.match(/GET sys\/mounts/g)).toHaveLength(40)
+    expect((await run(asSteps(fill(40)))).out.match(/PUT cubbyhole\/a/g)).toHaveLength(40)
   })
 
   test('fits the screen with more steps, but keeps the failed and the marked ones', async () => {
