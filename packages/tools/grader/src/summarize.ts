@@ -101,16 +101,12 @@ export function summarize(
       ? [name]
       : [],
   )
-  const tokens = new Set(
-    requests.flatMap(({ token, kind }) => (token === null || kind === 'status' || kind === 'login' ? [] : [token])),
-  )
   const graded = {
     dialect: stage.dialect.name,
     failover: stage.isRealFailover ? ('real' as const) : ('quick' as const),
     strict: options.isStrict,
     incomplete,
     client: findProgram(findSender(failed[0] ?? 'baseline')),
-    only_root_token: tokens.size === 1 && tokens.has(stage.rootToken ?? ''),
     trials,
     longest_lag: measureLag(completed),
     warnings: blindSpots.map(({ text }) => text),

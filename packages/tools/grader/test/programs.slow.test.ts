@@ -27,12 +27,14 @@ describe.concurrent.skipIf(lacks('curl', '--version'))('a curl script', () => {
       { echo "URL=$VAULT_ADDR/v1/transit/decrypt/k"
         echo "SEALED=$(${CURL} -d '{"plaintext":"aGk="}' "$VAULT_ADDR/v1/transit/encrypt/k" | pick ciphertext)"
         ${CURL} -d '{"policy":"path \\"transit/*\\" { capabilities = [\\"update\\"] }"}' "$VAULT_ADDR/v1/sys/policy/t"
-        echo "VAULT_TOKEN=$(${CURL} -d '{"policies":["t"]}' "$VAULT_ADDR/v1/auth/token/create" | pick client_token)"
+        token=$(${CURL} -d '{"policies":["t"]}' "$VAULT_ADDR/v1/auth/token/create" | pick client_token)
+        echo "VAULT_TOKEN=$token"
+        echo "CREATED=$token"
       } >> "$FOURTWELVE_ENV"`
-      const script = `[ $VAULT_ADDR = http://127.0.0.1:${port} ] && ${CURL} --retry 4 -d "{\\"ciphertext\\":\\"$SEALED\\"}" $URL | grep plaintext`
+      const script = `[ $VAULT_ADDR = http://127.0.0.1:${port} ] && [ $VAULT_TOKEN = $CREATED ] && ${CURL} --retry 4 -d "{\\"ciphertext\\":\\"$SEALED\\"}" $URL | grep plaintext`
       const flags = ['--setup', setup, '--port', String(port), '--only', 'step-down,crash']
-      const { code, trials, report } = await grade(flags, ['sh', '-c', script])
-      expect([code, report.only_root_token, trials['baseline']?.request_count]).toEqual([0, false, 1])
+      const { code, trials } = await grade(flags, ['sh', '-c', script])
+      expect([code, trials['baseline']?.request_count]).toEqual([0, 1])
       expect(trials['crash']).toMatchObject({ result: 'pass', output: '' })
       expect(trials['crash']?.positions).toMatchObject([{ method: 'POST', path: 'transit/decrypt/k', result: 'pass' }])
     }),

@@ -98,8 +98,6 @@ export interface GradeReport extends Result {
   readonly strict: boolean
   /** The trials that make the grade inconclusive, because they could not test a request. Usually empty. */
   readonly incomplete: readonly TrialName[]
-  /** Whether the client used only the root token in the run without faults, apart from logins and status requests. */
-  readonly only_root_token: boolean
   readonly trials: readonly GradedTrial[]
   /**
    * The longest lag that the client survives, as measured by the trial `stuck-standby`. It is null if that trial did

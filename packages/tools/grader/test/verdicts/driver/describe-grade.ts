@@ -87,7 +87,6 @@ export function describeGrade({ report, runs, show }: GradedCase): string {
     result,
     ...(incomplete.length === 0 ? [] : [`incomplete ${incomplete.join()}`]),
     ...(client === 'other' ? [] : [`client ${client}`]),
-    ...(report.only_root_token ? ['root token'] : []),
     ...(lag === null ? [] : [`survives a lag of ${lag.at_least ? 'at least ' : ''}${lag.ms} ms`]),
     ...report.warnings.map((warning) => `warns "${warning.split(/[.,] /, 1)[0]}"`),
   ]
