@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { SWEEP_FORMAT } from '../../packages/fourtwelve/dist/curves/sweep-format.js'
+import { SWEEP_FORMAT } from '../../packages/fourtwelve/dist/sweep-results/sweep-format.js'
 import { runWorkload } from '@fourtwelve/scenario/simulated'
 import { createFolder } from '../kit/folders.ts'
 import { readReleased, runOnFiles } from './releases.ts'

@@ -7,10 +7,9 @@ import { UserError } from '@fourtwelve/text'
 import { Tinypool } from 'tinypool'
 import { deliverSignals } from '../terminal/signals.ts'
 import { explainThreadError, isFullHeap } from './check-heap.ts'
-import { estimateJobs } from './estimate-jobs.ts'
 import { compileEagerly, limitInlining, YOUNG_MB } from './v8-settings.ts'
-import type { PointTask, PointVerdict } from './judge-point.ts'
-import { findHarmTask, judgeTask, simulateWorkload, type PointResult, type WorkloadResult } from './workload-worker.ts'
+import type { PointTask, PointVerdict } from './judge-sweep-point.ts'
+import { failsInRunTask, judgeTask, simulateWorkload, type PointResult, type WorkloadResult } from './workload-worker.ts'
 import { WORKLOAD_ENTRY } from './workload-entry.ts'
 
 export interface WorkloadRunner {
@@ -20,7 +19,7 @@ export interface WorkloadRunner {
 
 export interface WorkloadPool extends WorkloadRunner {
   /** Returns whether `run` would find a harmed job. */
-  readonly findHarm: (scenario: Scenario) => Promise<boolean>
+  readonly failsInRun: (scenario: Scenario) => Promise<boolean>
   judge(task: PointTask): Promise<PointVerdict>
 }
 
@@ -46,7 +45,7 @@ export function createWorkloadPool(threads: number): WorkloadPool {
   return {
     run: async (scenario) => unwrap((await call('simulateWorkload', scenario)) as WorkloadResult),
     judge: async (task) => unwrapVerdict((await call('judgeTask', task)) as PointResult),
-    findHarm: async (scenario) => (await call('findHarmTask', scenario)) as boolean,
+    failsInRun: async (scenario) => (await call('failsInRunTask', scenario)) as boolean,
     stop: () => pool.destroy().catch(ignoreFullHeap),
   }
 }
@@ -71,16 +70,6 @@ export const isTooShortForThreads = (scenario: Scenario, runs: number): boolean 
   Math.max(runs, countRunsInRound(scenario)) * sumBy(scenario.clients, ({ flowsMax }) => flowsMax ?? Infinity) <=
   JOBS_IN_THIS_THREAD_MAX
 
-/** V8 needs about this many jobs to optimize the code of a search, and would need them again in each thread. */
-const SEARCHED_JOBS_IN_THIS_THREAD_MAX = 3_000
-
-/**
- * Returns whether a sweep's search is too short to gain from threads. Only its first points count, because each later
- * point mostly has to wait for the result of the previous one.
- */
-export const isSearchTooShortForThreads = (firstPoints: readonly Scenario[]): boolean =>
-  sumBy(firstPoints, estimateJobs) <= SEARCHED_JOBS_IN_THIS_THREAD_MAX
-
 export function runInThisThread(): WorkloadPool {
   limitInlining('comparison')
   compileEagerly()
@@ -91,7 +80,7 @@ export function runInThisThread(): WorkloadPool {
       await deliverSignals()
       return unwrapVerdict(await judgeTask(task))
     },
-    findHarm: findHarmTask,
+    failsInRun: failsInRunTask,
     stop: () => Promise.resolve(),
   }
 }

@@ -5,7 +5,7 @@ import { listUnmet } from '@fourtwelve/scenario'
 import { GivenError, runWorkload } from '@fourtwelve/scenario/simulated'
 import { UserError } from '@fourtwelve/text'
 import { limitPatterns } from '../inputs/limit-patterns.ts'
-import type { PointTask, PointVerdict } from './judge-point.ts'
+import type { PointTask, PointVerdict } from './judge-sweep-point.ts'
 
 /** An invalid workload is returned instead of thrown, because an error loses its class between threads. */
 export type WorkloadResult = { readonly totals: JobTotals } | { readonly invalid: string }
@@ -15,15 +15,15 @@ export type PointResult = PointVerdict | { readonly invalid: string }
 /** Judges a point of a sweep. The code for that is loaded on demand, because it would slow the start of `compare`. */
 export async function judgeTask(task: PointTask): Promise<PointResult> {
   try {
-    return await (await import('./judge-point.ts')).judgePoint(task)
+    return await (await import('./judge-sweep-point.ts')).judgePoint(task)
   } catch (error) {
     if (error instanceof GivenError || error instanceof UserError) return { invalid: error.message }
     throw error
   }
 }
 
-export const findHarmTask = async (workload: Workload): Promise<boolean> =>
-  (await import('./find-harm.ts')).findHarm(workload)
+export const failsInRunTask = async (workload: Workload): Promise<boolean> =>
+  (await import('./judge-sweep-sample.ts')).failsInRun(workload)
 
 export function simulateWorkload(scenario: Workload): WorkloadResult {
   limitPatterns()

@@ -23,14 +23,15 @@ import { digestOf } from '../../shards/digest.ts'
 import { listVersionedDigests } from '../../shards/renamed-presets.ts'
 import { identifyWorkload, SWEEP_SALT } from './identify-workload.ts'
 import { continueHead, isSameWorkInFormats1To4 } from './upgrade-sweep-part.ts'
-import { printSweep, type SweepOutput } from '../../curves/print-sweep.ts'
-import { hasKeptLinks, isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../curves/sweep-format.ts'
-import { NO_RUNS, sweepRuns } from '../../curves/sweep-runs.ts'
+import { printSweep, type SweepOutput } from '../../sweep-results/print-sweep.ts'
+import { hasKeptLinks, isOfOtherRelease, SWEEP_FORMAT, type SweepPart } from '../../sweep-results/sweep-format.ts'
+import { NO_RUNS } from '../../sweep-results/sweep-runs.ts'
 import { applyCoordinates, readAxis } from '../../inputs/over-option.ts'
 import { chooseMitigations } from './choose-mitigations.ts'
+import { collectRuns } from './collect-runs.ts'
 import { openJudgedFile } from './judged-file.ts'
 import { checkBuiltInAxes, openSampledJobs } from './sampled-jobs.ts'
-import { listNextValues, sweep, type Curve, type Visited } from '../../curves/sweep.ts'
+import { listNextValues, sweep, type Curve, type Visited } from './run-curves.ts'
 
 const EXAMPLES = `
 Examples:
@@ -196,7 +197,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
     scenarioAt: (at: Coordinates) => subject.scenarioAt({ ...origin, ...at }),
     commandAt: subject.writeCommand,
   }
-  const runs = (shard ?? options.report) === undefined ? NO_RUNS : sweepRuns(finished.points, sweptWorkload, mask)
+  const runs = (shard ?? options.report) === undefined ? NO_RUNS : collectRuns(finished.points, sweptWorkload, mask)
   const whole: SweepPart = { ...mask.data(finished), ...(shard !== null && { runs }) }
   saved.finish(whole)
   return printSweep(whole, runs, options, io, [...new Set(warnings)])

@@ -11,7 +11,7 @@ import {
   type Coordinates,
   type Mitigation,
 } from '@fourtwelve/comparison'
-import { formatDuration, getOrCreate, groupBy } from '@fourtwelve/protocol'
+import { formatDuration, getOrCreate, groupBy, sumBy } from '@fourtwelve/protocol'
 import {
   describeFullNode,
   figureRow,
@@ -34,7 +34,7 @@ import { loadRun } from '../../inputs/load-run.ts'
 import { applyCoordinates } from '../../inputs/over-option.ts'
 import { readScenario } from '../../inputs/shipped-scenarios.ts'
 import { checkGiven, listFlags, readStalls } from '../../inputs/workload.ts'
-import { isSearchTooShortForThreads } from '../../runners/pool.ts'
+import { estimateJobs } from '../../runners/estimate-jobs.ts'
 import { defaultMitigation } from './choose-mitigations.ts'
 import type { SubjectOptions, SweptSubject } from './subject.ts'
 
@@ -120,6 +120,16 @@ export function openJudgedFile(
     writeCommand: (at, mitigation) => reproCommand(describeRun(at, mitigation)),
   }
 }
+
+/** V8 needs about this many jobs to optimize the code of a search, and would need them again in each thread. */
+const SEARCHED_JOBS_IN_THIS_THREAD_MAX = 3_000
+
+/**
+ * Returns whether a sweep's search is too short to gain from threads. Only its first points count, because each later
+ * point mostly has to wait for the result of the previous one.
+ */
+const isSearchTooShortForThreads = (firstPoints: readonly Scenario[]): boolean =>
+  sumBy(firstPoints, estimateJobs) <= SEARCHED_JOBS_IN_THIS_THREAD_MAX
 
 /** Turns `--stalls` into a setting, because `run` lacks that flag. */
 function convertStalls(options: SubjectOptions): readonly Setting[] {

@@ -27,7 +27,7 @@ import {
 import { cellOf, describeCurvePoint, figureRow, listAssumptions, SWEEP_MODEL } from '@fourtwelve/report'
 import { listStorageWarnings, type ReadText } from '@fourtwelve/scenario'
 import { UserError } from '@fourtwelve/text'
-import type { MeasureRow } from '../../curves/sweep.ts'
+import type { MeasureRow } from './run-curves.ts'
 import { applyCoordinates } from '../../inputs/over-option.ts'
 import { workloadWords } from '../../inputs/workload-options.ts'
 import { loadWorkload } from '../../inputs/workload.ts'
@@ -68,8 +68,9 @@ export function openSampledJobs(
   const scenarioAt = (at: Coordinates, warn?: (warning: string) => void): Workload =>
     loadWorkload(file, optionsAt(at), readText, warn).scenario
   const first = scenarioAt(origin)
-  // It is known at which lags the built-in jobs can be harmed, unless `--set` changes them.
-  const isBrief = isOnlyChart && axis.name === 'lag' && file === undefined && (options.set ?? []).length === 0
+  // A chart needs no exact figures, so its search may skip lags and end samples early. That requires knowing the lags
+  // at which the jobs can be harmed, which are known only for the built-in jobs without `--set`.
+  const takesShortcuts = isOnlyChart && axis.name === 'lag' && file === undefined && (options.set ?? []).length === 0
   return {
     head: { assumptions: listAssumptions(first) },
     scenarioAt,
@@ -77,7 +78,7 @@ export function openSampledJobs(
     listMitigations: listUsualMitigations,
     search: (range, measured) =>
       nextValues(
-        planCurveSearch(range, isBrief),
+        planCurveSearch(range, takesShortcuts),
         measured.map(({ x, row }) => ({ ...describeCurvePoint(x, row), cell: cellOf(row) })),
       ),
     check() {
@@ -86,7 +87,7 @@ export function openSampledJobs(
       return warnings
     },
     isShort: () => false,
-    measureIn: (pool) => createMeasure(pool, scenarioAt, { first, isBrief }),
+    measureIn: (pool) => createMeasure(pool, scenarioAt, { first, takesShortcuts }),
     writeCommand(at, mitigation) {
       const flags = { ...optionsAt(at), only: [{ name: mitigation }] }
       return workloadWords('compare', file, flags, ['--seed', String(first.seed), '--runs', '1'])
@@ -104,13 +105,13 @@ const listEnds = (over: readonly Axis[], origin: Coordinates): readonly Coordina
   )
 
 /**
- * `first` is the workload at the first value of each axis. It shows whether jobs fail even without lag. With `isBrief`,
- * a sample ends as soon as it settles the break points, or if neither it nor `run` has harmed a job.
+ * `first` is the workload at the first value of each axis. It shows whether jobs fail even without lag. With
+ * `takesShortcuts`, a sample ends as soon as it settles the break points, or if neither it nor `run` has harmed a job.
  */
 function createMeasure(
   pool: WorkloadPool,
   scenarioAt: (at: Coordinates) => Workload,
-  { first, isBrief }: { readonly first: Workload; readonly isBrief: boolean },
+  { first, takesShortcuts }: { readonly first: Workload; readonly takesShortcuts: boolean },
 ): MeasureRow {
   const run = shareRuns(pool.run)
   let withoutLag: Promise<JobTotals> | undefined
@@ -127,11 +128,11 @@ function createMeasure(
     if (changed === null) throw new Error(`${mitigation.name} does not apply`)
     let totals = await simulateRun(changed, 0, run)
     let harmInRun: Promise<boolean> | undefined
-    const failsInRun = (): Promise<boolean> => (harmInRun ??= pool.findHarm(changed))
+    const failsInRun = (): Promise<boolean> => (harmInRun ??= pool.failsInRun(changed))
     const isSettled = async (): Promise<boolean> =>
       wrongShare(totals) === 0 ? !(await failsInRun()) : settlesBreakPoints(totals)
     const needsMore = async (runs: number): Promise<boolean> =>
-      isSampleTooSmall(runs, totals.jobs) && !(isBrief && (await isSettled()))
+      isSampleTooSmall(runs, totals.jobs) && !(takesShortcuts && (await isSettled()))
     for (let nth = 1; (await needsMore(nth)) || nth % countRunsInRound(changed) > 0; nth += 1)
       totals = addTotals(totals, await simulateRun(changed, nth, run))
     const { unmet = [] } = totals

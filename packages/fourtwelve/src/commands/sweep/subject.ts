@@ -2,7 +2,7 @@
 
 import type { Axis, Coordinates, Mitigation, Workload } from '@fourtwelve/comparison'
 import type { SweepHead } from '@fourtwelve/report'
-import type { MeasureRow, Subject } from '../../curves/sweep.ts'
+import type { MeasureRow, Subject } from './run-curves.ts'
 import type { ComparedWorkloadOptions } from '../../inputs/workload-options.ts'
 import type { WorkloadPool } from '../../runners/pool.ts'
 

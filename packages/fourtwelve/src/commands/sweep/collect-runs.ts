@@ -1,24 +1,12 @@
-/** What a sweep's report needs to repeat each point. Saved shards include it, because `merge` has no scenario file. */
+/** Collects the scenarios and commands with which a sweep's page repeats each point. */
 
 import type { Coordinates } from '@fourtwelve/comparison'
-import type { PointRun } from '@fourtwelve/page'
 import { keyOf, type SweepPoint } from '@fourtwelve/report'
 import type { Scenario } from '@fourtwelve/scenario'
-import type { Mask } from '../masking/mask.ts'
-import { maskScenario } from '../masking/same-result.ts'
-import type { CoordinatesOf } from './sweep.ts'
-
-export interface SweepRuns {
-  /** This is true if there are no runs, because a scenario needs the secrets of `--set`. */
-  readonly needs_values?: true
-  /** Points that differ only in their lag share a scenario, because the page can set a lag. */
-  readonly scenarios: Readonly<Record<string, Scenario>>
-  /** The runs, with keys from `keyOf`. Each `scenario` is a key of `scenarios`. */
-  readonly points: Readonly<Record<string, Omit<PointRun, 'scenario'> & { readonly scenario: string }>>
-}
-
-export const NO_RUNS: SweepRuns = { scenarios: {}, points: {} }
-const WITHOUT_VALUES: SweepRuns = { needs_values: true, ...NO_RUNS }
+import type { Mask } from '../../masking/mask.ts'
+import { maskScenario } from '../../masking/same-result.ts'
+import { NO_RUNS, WITHOUT_VALUES, type SweepRuns } from '../../sweep-results/sweep-runs.ts'
+import type { CoordinatesOf } from './run-curves.ts'
 
 interface SweptWorkload {
   readonly coordinatesOf: CoordinatesOf
@@ -26,7 +14,7 @@ interface SweptWorkload {
   readonly commandAt: (at: Coordinates, mitigation: string) => string
 }
 
-export function sweepRuns(
+export function collectRuns(
   swept: readonly SweepPoint[],
   { coordinatesOf, scenarioAt, commandAt }: SweptWorkload,
   mask: Mask,
@@ -53,11 +41,3 @@ export function sweepRuns(
   }
   return { scenarios, points }
 }
-
-export const joinRuns = (parts: readonly SweepRuns[]): SweepRuns =>
-  parts.some((part) => part.needs_values)
-    ? WITHOUT_VALUES
-    : {
-        scenarios: Object.fromEntries(parts.flatMap(({ scenarios }) => Object.entries(scenarios))),
-        points: Object.fromEntries(parts.flatMap(({ points }) => Object.entries(points))),
-      }

@@ -7,7 +7,7 @@ import { chooseRunCheck } from '@fourtwelve/verdict'
 /** The first run needs only this many jobs of each client, because the sample has had more, and the repeats decide. */
 const JOBS_MAX = 10
 
-export async function findHarm(workload: Workload): Promise<boolean> {
+export async function failsInRun(workload: Workload): Promise<boolean> {
   const check = chooseRunCheck(
     {
       ...workload,
