@@ -4,7 +4,8 @@ import type { ReadText } from '@fourtwelve/scenario'
 import { systemError, UserError } from '@fourtwelve/text'
 import { closeSync, openSync, readSync } from 'node:fs'
 import { decodeLossily, decodeText } from './decode-text.ts'
-import { describeFileKind, isGzip, recognizeBytes } from './file-kind.ts'
+import { describeFileKind } from './file-advice.ts'
+import { isGzip, recognizeBytes } from './file-kind.ts'
 
 /** The size limit for a scenario, a configuration, a trace or standard input. */
 export const INPUT_BYTES_MAX: number = 64 * 2 ** 20
