@@ -2,7 +2,7 @@
 
 import { removeLag } from '@fourtwelve/comparison'
 import { formatDuration, micros, MICROS_PER_SECOND, type Micros } from '@fourtwelve/protocol'
-import { findTimeForLags, listPlannedFaults, mayEndEarly } from '@fourtwelve/scenario'
+import { findTimeForLags, listPlannedFaults, hasFixedJobCount } from '@fourtwelve/scenario'
 import { coverPeriods } from './periods.ts'
 import type { FinishedRun, MeasuredRun } from './run-report.ts'
 import { addSettings, simulateVariant, type RepeatedFile } from './variants.ts'
@@ -24,10 +24,10 @@ export function addFigures<Run extends MeasuredRun>(report: Run, file: RepeatedF
       return { ...report, figures: { duration: longer.duration, longer: longer.finished } }
   const needed = findTimeForLags(scenario, run)
   if (needed === null) return report
-  if (!isSteady || mayEndEarly(scenario)) return { ...report, figures: { duration: null, longer: null } }
+  if (!isSteady || hasFixedJobCount(scenario)) return { ...report, figures: { duration: null, longer: null } }
   const duration = micros(Math.ceil(coverPeriods(scenario, needed) / MICROS_PER_SECOND) * MICROS_PER_SECOND)
-  const hasHarm = findHarmedShare(report) > 0 || unlucky?.harm?.job != null || (unlucky?.allowed ?? 0) > 0
-  const finished = hasHarm && runtime === 'simulation' ? simulateFigures(report, duration, file) : null
+  const hasHarmedJobs = findHarmedShare(report) > 0 || unlucky?.harm?.job != null || (unlucky?.allowed ?? 0) > 0
+  const finished = hasHarmedJobs && runtime === 'simulation' ? simulateFigures(report, duration, file) : null
   return { ...report, figures: finished === null ? { duration, longer: null } : { duration, longer: finished } }
 }
 

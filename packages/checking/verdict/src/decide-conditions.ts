@@ -16,8 +16,8 @@ export interface DecidedConditions {
   readonly mustHappen: readonly DecidedCondition[]
 }
 
-/** A scaled count keeps this many significant digits. */
-const COUNT_DIGITS = 4
+/** A count from a longer run is scaled down to the file's number of jobs, and rounded to this many digits. */
+const SCALED_COUNT_DIGITS = 4
 
 /** Measures the conditions that a longer run decides. That run has had `scale` times the file's jobs. */
 export function measureConditions(
@@ -33,7 +33,7 @@ export function measureConditions(
     const isScaled = aggregate.kind === 'count' && !isAbsolute(one)
     return {
       text,
-      value: isScaled ? Number((value / scale).toPrecision(COUNT_DIGITS)) : value,
+      value: isScaled ? Number((value / scale).toPrecision(SCALED_COUNT_DIGITS)) : value,
       holds: !missesLimit(one, measurements, scale),
     }
   })

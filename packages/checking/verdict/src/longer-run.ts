@@ -8,7 +8,7 @@ import { constantLag } from '@fourtwelve/runtime-contract'
 import {
   findGap,
   getWrittenName,
-  mayEndEarly,
+  hasFixedJobCount,
   type Measurements,
   type Scenario,
   type Setting,
@@ -53,7 +53,7 @@ function findDecidingTime({ scenario, run }: MeasuredRun, { metric, aggregate, l
 /** Returns the settings with which clients that would all end early keep starting jobs in a longer run. */
 function raiseFlowsMax(scenario: Scenario, duration: number, scale: number): readonly Setting[] {
   const jobs = new Map<string, number>()
-  for (const client of mayEndEarly(scenario) ? scenario.clients : []) {
+  for (const client of hasFixedJobCount(scenario) ? scenario.clients : []) {
     const { arrival, flowsMax } = client
     if (flowsMax === null || arrival.kind === 'once') continue
     const name = getWrittenName(client)
@@ -80,7 +80,7 @@ export function runLonger(
   const gaps = clients.flatMap((client) => findGap(client, clients) ?? [])
   const wanted = Math.max(needed, forJobs, gaps.length === 0 ? 0 : findTimeForPeriods(scenario))
   const movesConnections = doubts.length > 0 && clients.some((client) => keepsFewConnections(scenario, client))
-  const isShort = wanted > first || (needed > 0 && mayEndEarly(scenario))
+  const isShort = wanted > first || (needed > 0 && hasFixedJobCount(scenario))
   if (!isShort && !movesConnections) return undefined
   const [full, ifClear] = [isShort ? coverPeriods(scenario, wanted) : first, coverPeriods(scenario, forJobs)]
   const mayBeEnough =
@@ -133,7 +133,7 @@ function simulateLonger(
     ...moreJobs,
   ])
   const variant = { set, seed: scenario.seed, unlucky }
-  const isPossible = !mayEndEarly(scenario) || moreJobs.length > 0 || (scale === 1 && unlucky !== undefined)
+  const isPossible = !hasFixedJobCount(scenario) || moreJobs.length > 0 || (scale === 1 && unlucky !== undefined)
   const loaded = isPossible && events * scale <= limitEvents(events) ? file.load(variant) : null
   const longer = loaded !== null && unlucky !== undefined ? drawUnluckyRun(loaded, unlucky) : loaded
   const result = simulateVariant(longer, events, file.watch?.('as a longer run', duration))

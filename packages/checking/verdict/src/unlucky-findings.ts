@@ -3,7 +3,7 @@
 import { listFindings, type Finding } from '@fourtwelve/checker'
 import { hasFaults } from '@fourtwelve/comparison'
 import { formatDuration } from '@fourtwelve/protocol'
-import { describeFault, isAbsolute, listPlannedFaults, type Scenario } from '@fourtwelve/scenario'
+import { describeFault, listPlannedFaults, type Scenario } from '@fourtwelve/scenario'
 import { count, joinWords } from '@fourtwelve/text'
 import { describeCause } from './causes.ts'
 import { ALLOW_JOBS } from './harm.ts'
@@ -40,16 +40,16 @@ export function listUnluckyFindings({
   ]
 }
 
-function describeHarm({ text, conditions, rarity, job, thresholds, cause }: UnluckyHarm): string {
+function describeHarm({ text, conditions, rarity, job, missed, cause }: UnluckyHarm): string {
   const having = conditions.length === 0 ? '' : ` with ${joinWords(conditions)}`
   const isHarmed = job !== null && job.outcome !== 'right'
-  const unnamed = thresholds.filter((one) => isAbsolute(one) && !text.includes(one.text)).map((one) => one.text)
+  const unnamed = missed.map((one) => one.text).filter((threshold) => !text.includes(threshold))
   return [
     `This run was lucky. In an unlucky run${having}, ${text}.`,
     ...(rarity === null ? [] : [rarity]),
     ...describeCause(isHarmed && job.outcome !== 'failed' ? 'stale' : cause),
     ...(unnamed.length > 0 ? [`The file expects ${joinWords(unnamed)}.`] : []),
-    ...(isHarmed && thresholds.length === 0 ? [ALLOW_JOBS] : []),
+    ...(isHarmed && missed.length === 0 ? [ALLOW_JOBS] : []),
   ].join(' ')
 }
 

@@ -34,7 +34,7 @@ export function completeRun<Run extends MeasuredRun>(report: Run, source: RunSou
   }
 }
 
-const hasHarm = ({ run, result }: RunReport): boolean =>
+const hasHarmOrFailure = ({ run, result }: RunReport): boolean =>
   run.measurements.counts().wrong_jobs > 0 || result.verdict === 'fail' || result.verdict === 'threshold-missed'
 
 /**
@@ -47,7 +47,7 @@ export function checkLoggedReads(report: RunReport, source: RunSource): readonly
     report.scenario.clients,
     ({ observed }) => (observed?.oldReads ?? 0) + (observed?.missingReads ?? 0),
   )
-  if (logged === 0 || hasHarm(report)) return []
+  if (logged === 0 || hasHarmOrFailure(report)) return []
   const { mitigation, ...unmitigated } = options
   const plainer = [
     ...(mitigation === undefined ? [] : [unmitigated]),
@@ -57,7 +57,7 @@ export function checkLoggedReads(report: RunReport, source: RunSource): readonly
     const loaded = loadRun(file, flags, readText)
     const plain: RunSource = { file, options: flags, readText, mitigate: (scenario) => scenario }
     try {
-      return 'scenario' in loaded && hasHarm(simulateWithRepeats(loaded.scenario, plain))
+      return 'scenario' in loaded && hasHarmOrFailure(simulateWithRepeats(loaded.scenario, plain))
     } catch (error) {
       if (error instanceof InstantLoopError) return false
       throw error

@@ -9,7 +9,13 @@ import { deliverSignals } from '../terminal/signals.ts'
 import { explainThreadError, isFullHeap } from './check-heap.ts'
 import { compileEagerly, limitInlining, YOUNG_MB } from './v8-settings.ts'
 import type { PointTask, PointVerdict } from './judge-sweep-point.ts'
-import { failsInRunTask, judgeTask, simulateWorkload, type PointResult, type WorkloadResult } from './workload-worker.ts'
+import {
+  failsInRunTask,
+  judgeTask,
+  simulateWorkload,
+  type PointResult,
+  type WorkloadResult,
+} from './workload-worker.ts'
 import { WORKLOAD_ENTRY } from './workload-entry.ts'
 
 export interface WorkloadRunner {

@@ -12,7 +12,7 @@ const OWN_JOBS_MAX = 2_000
  * had an equal share of that number, so that a busy one does not hide its failures. A closed loop has no rate, so only
  * its jobs are counted.
  */
-export function limitJobs(scenario: Scenario): Scenario {
+export function shortenToJobsMax(scenario: Scenario): Scenario {
   const { clients, duration } = scenario
   const secondsTogether = OWN_JOBS_MAX / (rateOf(scenario) ?? 0)
   const findSeconds = (first: ClientLoad): number => {

@@ -75,7 +75,7 @@ function scheduleClient(schedule: Schedule, client: ClientLoad, jobs: readonly J
     const number = route(at) === 1 ? standby : route(at) === standby ? 1 : route(at)
     const node = number === null ? null : nodeId(Math.min(number, standbys), name)
     const named = findNamedNode(client, at)
-    return { ...choose?.(at), node: named ?? node, isBalanced: named === null }
+    return { ...choose?.(at), node: named ?? node, skipsUnhealthyNode: named === null }
   }
   return {
     ...client,

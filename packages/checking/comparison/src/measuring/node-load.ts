@@ -53,7 +53,8 @@ function findCosts(step: JobStep, scenario: Scenario): Costs {
     refused: cluster.refuse * read,
     forwarded: cluster.forward * read,
     received: cluster.receive * read,
-    // Up to its first write, a login does the work of a batch login, and any other request that of a read.
+    // A standby handles a request until the request must write, and then leaves it to the active node. That first part
+    // costs as much as a read. For a login, it costs as much as a login with a batch token, which stores nothing.
     begun: step.kind === 'login' ? timeOf({ ...step, isBatch: true }) : read,
     stored: writesExtra ? 0 : Math.min(whole, write),
     committed: writesExtra ? write : tokenEnd,

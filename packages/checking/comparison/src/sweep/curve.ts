@@ -65,15 +65,15 @@ export function planCurveSearch(range: Range, skipsFlatParts: boolean): Search<C
   const lowest: number[] = []
   for (let x = bisect(from, even[1] ?? to); x !== null && x !== lowest[0]; x = bisect(from, x)) lowest.unshift(x)
   const grid = skipsFlatParts ? [...lowest, ...even.slice(1)] : []
-  const doubts = LAGS_OF_PASSING_HARM.filter((lag) => from < lag && lag < to).flatMap((lag) =>
+  const riskyLags = LAGS_OF_PASSING_HARM.filter((lag) => from < lag && lag < to).flatMap((lag) =>
     grid.toSorted((a, b) => Math.abs(a - lag) - Math.abs(b - lag)).slice(0, 1),
   )
   return {
     first: skipsFlatParts ? [from, to] : even,
     likeliest: lowest[0],
     grid,
-    findDoubt: (below, above) =>
-      isHarmed(below) || isHarmed(above) ? undefined : doubts.find((x) => below.x < x && x < above.x),
+    findRequiredValue: (below, above) =>
+      isHarmed(below) || isHarmed(above) ? undefined : riskyLags.find((x) => below.x < x && x < above.x),
     isFlat: (below, above) => below.cell === above.cell && !startsHarm(below, above),
     changes: bends,
     bisect,

@@ -20,7 +20,7 @@ export interface Search<Point> {
   /** The outcome often changes at this value of the grid, so the search tries it before the others. */
   readonly likeliest?: number | undefined
   /** Returns a value that must be tried between two points, even if `isFlat` is true for them. */
-  readonly findDoubt?: (below: Point, above: Point) => number | undefined
+  readonly findRequiredValue?: (below: Point, above: Point) => number | undefined
   readonly isFlat: (below: Point, above: Point) => boolean
   /** Returns whether the search must bisect between two points that have no value of the grid between them. */
   readonly changes: (below: Point, above: Point) => boolean
@@ -31,7 +31,7 @@ export interface Search<Point> {
 
 /** Returns the values to try next, in increasing order. The list is empty if the search is finished. */
 export function nextValues<Point extends { readonly x: number }>(
-  { first, grid, likeliest, findDoubt, isFlat, changes, bisect, pointsMax }: Search<Point>,
+  { first, grid, likeliest, findRequiredValue, isFlat, changes, bisect, pointsMax }: Search<Point>,
   tried: readonly Point[],
 ): readonly number[] {
   if (tried.length === 0) return [...new Set(first)].toSorted((a, b) => a - b)
@@ -40,8 +40,8 @@ export function nextValues<Point extends { readonly x: number }>(
     .flatMap((below, at) => {
       const above = sorted[at + 1]
       if (above === undefined) return []
-      const doubt = findDoubt?.(below, above)
-      if (doubt !== undefined) return doubt
+      const required = findRequiredValue?.(below, above)
+      if (required !== undefined) return required
       const isBetween = (x: number): boolean => below.x < x && x < above.x
       const inside = grid.filter(isBetween)
       const next = inside.find((x) => x === likeliest) ?? inside[Math.floor((inside.length - 1) / 2)]

@@ -27,11 +27,12 @@ export function listBalanced(scenario: Scenario, simulator: Simulator): readonly
   if (faults.length > 0 || steps.some(({ kind }) => kind === 'fault')) return []
   const mitigated = simulator.mitigate(scenario)
   if (typeof mitigated === 'string') throw new Error(`the mitigation was not checked: ${mitigated}`)
-  const isBalanced = ({ routing }: ClientLoad): boolean => routing.kind === 'round-robin' || routing.kind === 'random'
+  const spreadsRequests = ({ routing }: ClientLoad): boolean =>
+    routing.kind === 'round-robin' || routing.kind === 'random'
   // A route applies to all programs that share a client, so it must be possible for each of them.
   return clients.filter(({ name }) => {
     const copies = mitigated.clients.filter((copy) => getWrittenName(copy) === name)
-    return copies.length > 0 && copies.every(isBalanced)
+    return copies.length > 0 && copies.every(spreadsRequests)
   })
 }
 

@@ -19,7 +19,7 @@ export function widenBounds(bounds: Bounds, stated: Scenario): Bounds {
   return { ...bounds, lag: { ...bounds.lag, max }, higherLags, spikes: findSpikes(stated.lag) }
 }
 
-/** Lists the file's lags that no run within the bounds can have. */
+/** Lists the lags that the file states but the fuzzer never tries, because they are higher than `bounds` allows. */
 export function listDroppedLags(bounds: Bounds, stated: Scenario): readonly Unmet[] {
   const followers = new Map(listLinks(stated).map(([name, link]) => [link, name]))
   // A link that exists only after a failover counts as tried up to the range that all standbys have.

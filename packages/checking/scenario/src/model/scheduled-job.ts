@@ -19,8 +19,8 @@ export interface ScheduledJob {
 export interface ScheduledRequest {
   /** All attempts go to this node. If it is null, the request and the client's routing decide. */
   readonly node: NodeId | null
-  /** With this flag, the attempts go to `node` only while the load balancer counts that node as healthy. */
-  readonly isBalanced?: boolean
+  /** If this is true, the attempts go to another node while the load balancer counts `node` as unhealthy. */
+  readonly skipsUnhealthyNode?: boolean
   /** Each retry has a number from 0 for its shortest wait to 1 for its longest. The default is 0. */
   readonly jitters?: readonly number[]
   readonly notBefore?: Micros

@@ -17,6 +17,9 @@ export interface DrawnJob {
   readonly pauses?: number | undefined
   /** This number goes from 0 for the shortest waits between retries to 1 for the longest. */
   readonly jitter?: number | undefined
-  /** A retry is sent at this time if its wait can end then. */
-  readonly retriesAt?: number | undefined
+  /**
+   * The job retries at this time of the run, if the time lies between the shortest and the longest wait that its client
+   * allows. The sampler uses this to send a retry near the end of an election.
+   */
+  readonly preferredRetryTime?: number | undefined
 }

@@ -46,8 +46,11 @@ export interface Session {
   readonly name: string
   readonly policy: ClientPolicy
   readonly random: Random
-  /** This function replaces the random number that decides the wait before the retry with the given number. */
-  readonly chooseWait?: (retry: number) => number
+  /**
+   * Chooses the wait after an attempt, from 0 for the shortest to 1 for the longest. Without this function, `random`
+   * chooses. `tries` counts the attempts since the last redirect.
+   */
+  readonly chooseJitter?: (tries: number) => number
   readonly deadlines: Deadlines
   readonly memory: SessionMemory
 }
@@ -183,7 +186,7 @@ export function runOperation(
     const to = reply?.redirectTo
     const redirect = to === undefined ? {} : { redirect: { to, followed: redirects } }
     const retryAfter = reply?.headers?.['Retry-After']
-    const unit = Math.min(session.chooseWait?.(tries) ?? session.random.unit(), 1 - Number.EPSILON)
+    const unit = Math.min(session.chooseJitter?.(tries) ?? session.random.unit(), 1 - Number.EPSILON)
     const decision = decide(policy, { number: tries, elapsed, status, retryAfter, ...redirect }, unit)
     switch (decision.kind) {
       case 'done':

@@ -30,7 +30,7 @@ const WHOLE: Share = { at: 0, of: 1 }
 /**
  * A client's rate is rounded to this many digits, to remove the floating-point error of its division among programs.
  */
-const COUNT_DIGITS = 12
+const RATE_DIGITS = 12
 
 interface ClientDeps extends JobDeps {
   readonly shared: SavedValues
@@ -83,7 +83,7 @@ function createRunner(
   /** Returns the number that a job of this copy has among the jobs of all copies of the client. */
   const numberInWhole = (nth: number): number => nth * copies + first
   const countInWhole = (count: number): number =>
-    copies === 1 ? count : Number((count * copies).toPrecision(COUNT_DIGITS))
+    copies === 1 ? count : Number((count * copies).toPrecision(RATE_DIGITS))
   const ownReaders = listReaders(load, clients)
   const lead = measureLead(load, clients)
   const hasLists = 'ahead' in arrival || flow.some(({ longerPauses }) => longerPauses !== undefined)

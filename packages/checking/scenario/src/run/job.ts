@@ -16,8 +16,8 @@ import { placeholdersIn, unsavedNames } from '../schema/placeholders.ts'
 import type { FaultRunner } from './faults.ts'
 import type { Handed, HandOver } from './hand-overs.ts'
 import { nodeOfRole } from './resolve-target.ts'
-import { drawWaits } from './drawn-waits.ts'
-import { fixJitters, sendOtherWrite } from './scheduled-requests.ts'
+import { withDrawnJitter } from './drawn-waits.ts'
+import { withScheduledJitters, sendOtherWrite } from './scheduled-requests.ts'
 import type { RoutedSession } from './sessions.ts'
 import { runWait } from './wait-steps.ts'
 
@@ -99,21 +99,21 @@ export function runJob(
     }
     if (scheduled !== undefined) return sendAsScheduled(at, template)
     const pause = micros(template.pause + pickTime(template.longerPauses, draw))
-    const sender = drawn === undefined ? adapt(template) : drawWaits(adapt(template), drawn, cluster)
+    const sender = drawn === undefined ? adapt(template) : withDrawnJitter(adapt(template), drawn, cluster)
     if (pause > 0) cluster.after(pause, () => send(at, template, sender))
     else send(at, template, sender)
   }
   const sendAsScheduled = (at: number, template: FlowRequest): void => {
-    const { node = null, isBalanced, notBefore = 0, jitters, otherWrite } = scheduled?.requests[at] ?? {}
+    const { node = null, skipsUnhealthyNode, notBefore = 0, jitters, otherWrite } = scheduled?.requests[at] ?? {}
     const write = (place: OtherWrite['place'], then: () => void): void => {
       if (otherWrite?.place !== place) return then()
       const beside = { session, node: node ?? nodeOfRoute(route(template.cluster ?? load.cluster)) }
       sendOtherWrite(cluster, counters, { ...otherWrite, ...beside }, then)
     }
-    const routed = isBalanced === true ? template : { ...template, node: node ?? template.node }
+    const routed = skipsUnhealthyNode === true ? template : { ...template, node: node ?? template.node }
     cluster.after(micros(Math.max(template.pause, notBefore - cluster.now())), () =>
       write('before', () =>
-        send(at, routed, fixJitters(adapt(template), jitters), () => write('after', () => next(at + 1))),
+        send(at, routed, withScheduledJitters(adapt(template), jitters), () => write('after', () => next(at + 1))),
       ),
     )
   }

@@ -211,13 +211,13 @@ function awaitMajority({ server }: Scenario, cluster: Cluster, faults: FaultRunn
   pollUntil(cluster, isConverged, longest, (isInTime) => {
     if (isInTime) return done()
     // A scenario's lag can be longer than any wait. A standby that stays behind without lag is broken.
-    removeLag(cluster, readAwaited())
+    letStandbysCatchUp(cluster, readAwaited())
     pollUntil(cluster, isConverged, CONVERGENCE_WAIT_MAX, done)
   })
 }
 
 /** Sets the lag of each standby among these nodes to 0, so that it applies all committed entries at once. */
-function removeLag(cluster: Cluster, statuses: ReturnType<Cluster['state']>): void {
+function letStandbysCatchUp(cluster: Cluster, statuses: ReturnType<Cluster['state']>): void {
   for (const { node } of statuses) {
     const active = activeNode(statuses, clusterOf(node))
     if (active !== null && active !== node)

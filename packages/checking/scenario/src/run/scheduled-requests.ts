@@ -22,13 +22,13 @@ const OTHER_WRITE: RequestTemplate = {
   expect: null,
 }
 
-/** Returns the session for one operation, in which `jitters`, and then zeros, replace the random numbers. */
-export function fixJitters(session: Session, jitters: readonly number[] = []): Session {
-  let retries = 0
-  return {
-    ...session,
-    random: { ...session.random, unit: () => Math.min(jitters[retries++] ?? 0, 1 - Number.EPSILON) },
-  }
+/**
+ * Returns a copy of the session for one operation. Each attempt takes the next of `jitters` for the wait after it. When
+ * the list is used up, each wait is as short as the client's policy allows.
+ */
+export function withScheduledJitters(session: Session, jitters: readonly number[] = []): Session {
+  let attempts = 0
+  return { ...session, chooseJitter: () => jitters[attempts++] ?? 0 }
 }
 
 /** Sends another job's write next to a request that `session` sends to `node`. */
@@ -41,5 +41,5 @@ export function sendOtherWrite(
   const sender = isShared ? session : createSession(cluster, 'another job', CLIENT_PRESETS.none)
   const route = (): NodeId => (isOnSameNode === true ? null : activeNode(cluster.state(), clusterOf(node))) ?? node
   const request = requestOf(OTHER_WRITE, new Map(), cluster.rootToken)
-  runOperation(cluster, counters, fixJitters(sender), route, request, () => undefined, done)
+  runOperation(cluster, counters, withScheduledJitters(sender), route, request, () => undefined, done)
 }

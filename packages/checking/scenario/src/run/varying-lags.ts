@@ -27,7 +27,7 @@ export const listVaryingLags = ({ topology, lag }: Scenario): readonly VaryingLa
   })
 
 /** Returns whether every client stops after a fixed number of jobs, so that a longer duration may add no jobs. */
-export const mayEndEarly = ({ clients }: Scenario): boolean =>
+export const hasFixedJobCount = ({ clients }: Scenario): boolean =>
   clients.every(
     ({ arrival, flowsMax }) => flowsMax !== null || arrival.kind === 'once' || arrival.kind === 'per-hand-over',
   )
@@ -42,6 +42,6 @@ export function findTimeForLags(scenario: Scenario, { measurements }: ScenarioRu
   const needed = micros(
     Math.max(0, ...listVaryingLags(scenario).map(({ stated }) => stated.values * Math.max(stated.changesEvery, gap))),
   )
-  const time = Math.min(scenario.duration ?? 0, mayEndEarly(scenario) ? measurements.lastJobEnd() : Infinity)
+  const time = Math.min(scenario.duration ?? 0, hasFixedJobCount(scenario) ? measurements.lastJobEnd() : Infinity)
   return time >= needed || clients.length === 0 ? null : needed
 }

@@ -24,7 +24,7 @@ import { countRandomLags, hasPeaks, hasRaftLag, listLevels } from './draw-lags.t
 import { listSources } from './draw-starts.ts'
 import type { Moments } from './moments.ts'
 
-const isBalanced = (client: ClientLoad): boolean =>
+const leavesNodeToChance = (client: ClientLoad): boolean =>
   (canSwitchNodes(client) || client.routing.kind === 'sticky') && client.flow.some(({ node }) => node === null)
 
 /** Returns whether a client has random waits, between its retries or from a list of pauses. */
@@ -57,7 +57,7 @@ export function hasUnluckyJobs(file: Scenario): boolean {
     (client) => topology.length > 1 || (listStandbys(file).length > 0 && !followsActiveNode(client)),
   )
   const isTimed = hasRaftLag(file) || hasRandomConditions(file) || hasOtherWrites(file)
-  return lagging.some((client) => isTimed || isBalanced(client) || drawsWaits(client))
+  return lagging.some((client) => isTimed || leavesNodeToChance(client) || drawsWaits(client))
 }
 
 export const hasUnluckySteps = (file: Scenario): boolean =>

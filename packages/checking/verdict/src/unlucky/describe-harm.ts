@@ -43,9 +43,10 @@ export interface UnluckyHarm {
   readonly job: FinishedJob | null
   /** The calls and replies of the job. */
   readonly records: readonly (CallRecord | ReplyRecord)[]
-  /** The list is empty if a step has failed, or a job that no threshold counts was harmed. */
-  readonly thresholds: readonly Threshold[]
-  /** `missed` has the values of those thresholds in the run. */
+  /**
+   * The run has missed these thresholds. The list is empty if a step has failed, or if no threshold counts the harmed
+   * job. If `job` is set, a single job is enough to miss each of them.
+   */
   readonly missed: readonly ConditionResult[]
   readonly cause: CountedCause | null
 }
@@ -73,7 +74,6 @@ export function describeHarm(sampler: Sampler, harmful: SimulatedDraw): UnluckyH
     rarity: draw.shape === 'once' ? null : describeRarity(findRarity(sampler.file, draw)),
     job,
     records,
-    thresholds: step === undefined ? missed : [],
     missed: step === undefined ? listMissedValues(run, missed) : [],
     cause: measurements.causes.findMostCommon(failing),
   }

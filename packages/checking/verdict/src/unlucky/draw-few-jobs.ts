@@ -24,7 +24,7 @@ import {
   movePeaks,
   raiseLagsAt,
 } from './draw-lags.ts'
-import { drawDistance, drawStarts, listRush, listSources, type Source } from './draw-starts.ts'
+import { drawDistance, drawStarts, listBurstStarts, listSources, type Source } from './draw-starts.ts'
 import { rollDice, type Draw } from './numbers.ts'
 import type { Moments } from './moments.ts'
 import { expectOnly, type DrawnRun } from './drawn-run.ts'
@@ -74,9 +74,10 @@ export function drawFewJobs(file: Scenario, moments: Moments, draw: Draw, rehear
   const jobs = isAlone || (round % (hasSessions ? 2 : 4) === 0 && round > 0) ? JOBS.alone : JOBS.near
   const ofJobs = rollDice(round, 'jobs')
   const standby = drawStandby(base, rollDice(round, 'standby'))
-  const hasRush = sources.length > 1 && round % 4 === 3
+  const hasBurst = sources.length > 1 && round % 4 === 3
   const starts = sources.map(
-    (source) => (hasRush ? listRush(source) : null) ?? drawStarts(source, ofJobs, jobs, lag, file.duration ?? 0),
+    (source) =>
+      (hasBurst ? listBurstStarts(source) : null) ?? drawStarts(source, ofJobs, jobs, lag, file.duration ?? 0),
   )
 
   const dice = rollDice(round, draw.shape)
@@ -108,10 +109,15 @@ export function drawFewJobs(file: Scenario, moments: Moments, draw: Draw, rehear
   const focus = micros(stated + delay)
   const shifts = sources.map((source, at) => (source.interval === null ? 0 : focus - (moved[at] ?? 0)))
 
-  const retriesAt = elected === null ? undefined : focus + drawDistance(rollDice(round, 'retries'), 0)
+  const preferredRetryTime = elected === null ? undefined : focus + drawDistance(rollDice(round, 'retries'), 0)
   const placed = sources.map((source, at) => {
     const plan = { starts: (starts[at] ?? []).map((start) => micros(start + (shifts[at] ?? 0))), jobs, lag, standby }
-    return placeJobs(base, { ...source, end: Math.min(source.end, moments.end) }, { ...plan, retriesAt }, ofJobs)
+    return placeJobs(
+      base,
+      { ...source, end: Math.min(source.end, moments.end) },
+      { ...plan, preferredRetryTime },
+      ofJobs,
+    )
   })
   const clients = file.clients.map(
     (client) => placed.flatMap((one) => one.clients).find(({ name }) => name === client.name) ?? client,
@@ -145,14 +151,14 @@ interface Plan {
   readonly jobs: number
   readonly lag: number
   readonly standby: number
-  readonly retriesAt: number | undefined
+  readonly preferredRetryTime: number | undefined
 }
 
 /** Returns the members of a source with their drawn jobs, and the time by which all these jobs have started. */
 function placeJobs(
   scenario: Scenario,
   { copies, members, interval, offsets, end }: Source,
-  { starts, jobs, lag, standby, retriesAt }: Plan,
+  { starts, jobs, lag, standby, preferredRetryTime }: Plan,
   dice: Dice,
 ): { readonly clients: readonly ClientLoad[]; readonly end: number } {
   const isKept = (start: number): boolean => start >= 0 && start < end
@@ -164,7 +170,7 @@ function placeJobs(
     const copy = copies.indexOf(client)
     const drawn = Array.from({ length: Math.max(jobs, times.length) }, () => ({
       ...drawJob(scenario, client, dice, standby),
-      retriesAt,
+      preferredRetryTime,
     }))
     const sessions = client.sessions && Math.min(client.sessions, AT_ONCE_MAX * (arrival.share?.of ?? 1))
     const limit = (most: number): number => Math.min(client.flowsMax ?? Infinity, most)

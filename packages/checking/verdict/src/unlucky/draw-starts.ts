@@ -99,10 +99,10 @@ export function drawStarts(source: Source, dice: Dice, jobs: number, lag: number
  * Poisson arrivals can come three times as fast as usual, which holds for 12 jobs in a row about once in 1,000 times.
  * That many writes remove a version from the 10 that a KV secret keeps.
  */
-const RUSH = { jobs: 12, speed: 3 }
+const BURST = { jobs: 12, speed: 3 }
 
-/** Lists the starts of a rush of Poisson arrivals, or returns null for another arrival. */
-export const listRush = ({ copies, interval }: Source): readonly number[] | null =>
+/** Returns the start times of jobs that arrive much faster than usual, or null unless their arrivals are Poisson. */
+export const listBurstStarts = ({ copies, interval }: Source): readonly number[] | null =>
   copies[0].arrival.kind === 'poisson' && interval !== null
-    ? Array.from({ length: RUSH.jobs }, (_, at) => (at * interval) / RUSH.speed)
+    ? Array.from({ length: BURST.jobs }, (_, at) => (at * interval) / BURST.speed)
     : null

@@ -154,8 +154,11 @@ class Tally {
     return this.#doubts.length === listJobLimits(this.#sampler.file).length
   }
 
-  /** An aligned run needs the records of the run before it, which `isRehearsal` keeps. */
-  try(draw: Draw, isRehearsal: boolean): UnluckyHarm | null {
+  /**
+   * Simulates a draw, and returns its harm or null. Set `keepsRecords` if a run with the shape `aligned` follows, which
+   * needs the times of this run's requests and elections.
+   */
+  try(draw: Draw, keepsRecords: boolean): UnluckyHarm | null {
     const sampler = this.#sampler
     const drawn = sampler.draw(draw)
     if (draw.shape !== 'jobs' && draw.shape !== 'aligned') {
@@ -164,7 +167,7 @@ class Tally {
       if (this.#tried.has(key)) return null
       this.#tried.add(key)
     }
-    const run = sampler.run(draw, drawn, isRehearsal)
+    const run = sampler.run(draw, drawn, keepsRecords)
     const { measurements } = run.run
     for (const name of new Set(sampler.file.clients.map(getWrittenName)))
       this.#jobs.set(name, (this.#jobs.get(name) ?? 0) + countJobs(measurements, name))

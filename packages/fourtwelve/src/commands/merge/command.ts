@@ -12,7 +12,13 @@ import { outOption } from '../../fuzzing/finding-file.ts'
 import { joinSeedRanges, SEED_RANGE_FORMAT, SEED_RANGE_VERSION } from '../../fuzzing/seed-range-json.ts'
 import { printSeedRange } from '../../fuzzing/print-seed-range.ts'
 import { printSweep, type SweepOutput } from '../../sweep-results/print-sweep.ts'
-import { hasKeptLinks, isOfOtherRelease, joinSweeps, SWEEP_FORMAT, type SweepPart } from '../../sweep-results/sweep-format.ts'
+import {
+  hasKeptLinks,
+  isOfOtherRelease,
+  joinSweeps,
+  SWEEP_FORMAT,
+  type SweepPart,
+} from '../../sweep-results/sweep-format.ts'
 import { joinRuns, NO_RUNS } from '../../sweep-results/sweep-runs.ts'
 import type { Io } from '../../terminal/io.ts'
 import { say } from '../../terminal/say.ts'

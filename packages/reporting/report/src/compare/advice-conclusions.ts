@@ -21,7 +21,7 @@ export type Standing = 'overloaded' | 'unknown-limit' | 'unconfirmed' | 'unsafe'
 /** What the other mitigations achieve, if none is better than today's setup. */
 export type OtherChanges = 'may-help' | 'lack-margin' | 'fail'
 
-/** The content of the headline. With `isAlone`, the mitigation was compared with nothing. */
+/** Decides the headline of the advice. `isAlone` is true if the comparison has measured only one mitigation. */
 export type Conclusion =
   | { readonly kind: 'no-change' | 'no-margin' | 'misses-threshold' }
   /** Today's setup is not known to be safe, and no mitigation is better. */

@@ -5,7 +5,7 @@ import type { NodeRole } from './active-nodes.ts'
 import type { RequestKind } from './request-kinds.ts'
 import type { RelatedWrite, RelatedWrites } from './related-writes.ts'
 import type { TokenUses } from './token-uses.ts'
-import { listDeciding, listLackable } from './write-subjects.ts'
+import { listDeciding, listPossiblyMissing } from './write-subjects.ts'
 
 export interface Refused {
   readonly request: LoggedRequest
@@ -44,7 +44,7 @@ export const hasControl = ({ rows }: RequestKind, sources: JudgingSources): bool
   rows.some((row) => isDirect(sources.log.at(row), sources))
 
 const followsAnyWrite = (request: LoggedRequest, { log, writes, assumedLag }: JudgingSources): boolean =>
-  writes.follows(request, listLackable(log, request), assumedLag)
+  writes.follows(request, listPossiblyMissing(log, request), assumedLag)
 
 export const followsDecidingWrite = (request: LoggedRequest, { log, writes, assumedLag }: JudgingSources): boolean =>
   writes.follows(request, listDeciding(log, request), assumedLag)

@@ -30,8 +30,11 @@ export function listNeeded(log: RequestLog, request: LoggedRequest): readonly Su
   return subjects
 }
 
-/** Returns `listNeeded` without the subjects that cannot explain the refusal, such as a token that the node knew. */
-export function listLackable(log: RequestLog, request: LoggedRequest): readonly Subject[] {
+/**
+ * Lists what a lagging node may not have applied yet when it refused a request. For example, the list leaves out the
+ * request's token if the audit log shows that the node knew that token.
+ */
+export function listPossiblyMissing(log: RequestLog, request: LoggedRequest): readonly Subject[] {
   const subjects = new Set(listNeeded(log, request))
   // A node that knows a token has applied its login, and no policy applies to a request without a token.
   if (log.detailsAt(request.row).isTokenKnown) subjects.delete(request.token)

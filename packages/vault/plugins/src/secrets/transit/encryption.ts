@@ -27,7 +27,7 @@ import { isUpsertDisabled } from './config.ts'
 import { attempt, decodeBase64, decodeContext, fail, Failure, reject } from './failure.ts'
 import { canEncrypt, DEFAULT_KEY_TYPE, isKeyType, KEY_TYPES, rsaBitsOf } from './key-types.ts'
 import { chooseVersion, type Key } from './key.ts'
-import { createKey, findKey, isRotationDue, rsaBitsIfDue, usingKey } from './rotation.ts'
+import { createKey, findKey, isRotationDue, onAnyNode, rsaBitsIfDue } from './rotation.ts'
 
 const COMMON_FIELDS = { name: readString, context: readString, nonce: readString } as const
 const CIPHER_FIELDS = {
@@ -71,26 +71,26 @@ export const ENCRYPTION_PATHS: readonly PathSpec[] = [
     exists: (context) => findKey(context) !== undefined,
     newRsaBits: (request) => (createsKey(request) ? rsaBitsOf(request.body?.['type']) : rsaBitsIfDue(request)),
     operations: {
-      write: { ...usingKey(encryptItems), writesIf: (context) => createsKey(context) || isRotationDue(context) },
+      write: { ...onAnyNode(encryptItems), writesIf: (context) => createsKey(context) || isRotationDue(context) },
     },
   },
   {
     path: 'decrypt/:name',
     fields: DECRYPT_FIELDS,
     newRsaBits: rsaBitsIfDue,
-    operations: { write: usingKey(decryptItems) },
+    operations: { write: onAnyNode(decryptItems) },
   },
   {
     path: 'rewrap/:name',
     fields: REWRAP_FIELDS,
     newRsaBits: rsaBitsIfDue,
-    operations: { write: usingKey(rewrapItems) },
+    operations: { write: onAnyNode(rewrapItems) },
   },
   {
     path: 'datakey/:plaintext/:name',
     fields: DATA_KEY_FIELDS,
     newRsaBits: rsaBitsIfDue,
-    operations: { write: usingKey(createDataKey) },
+    operations: { write: onAnyNode(createDataKey) },
   },
 ]
 

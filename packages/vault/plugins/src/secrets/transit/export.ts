@@ -5,13 +5,13 @@ import { fail, reject } from './failure.ts'
 import { canEncrypt, canSign, KEY_TYPES } from './key-types.ts'
 import { bytesOf, listUsableVersions, nameOf, parseInteger, type Key, type KeyVersion } from './key.ts'
 import { encodeEcPrivateKey, encodeRsaPrivateKey } from './pem.ts'
-import { rsaBitsIfDue, usingKey } from './rotation.ts'
+import { onAnyNode, rsaBitsIfDue } from './rotation.ts'
 
 export const EXPORT_PATH: PathSpec = {
   path: 'export/:type/:name/:version?',
   fields: { type: readString, name: readString, version: readString },
   newRsaBits: rsaBitsIfDue,
-  operations: { read: usingKey(exportKey) },
+  operations: { read: onAnyNode(exportKey) },
 }
 
 const PRIVATE_PARTS: readonly string[] = ['encryption-key', 'signing-key', 'hmac-key']

@@ -7,7 +7,7 @@ import { hmac } from '@noble/hashes/hmac.js'
 import { readBatch, readLooseItems, runItems, showOnlyResult, showResults, type LooseItem } from './batch.ts'
 import { decodeBase64, reject } from './failure.ts'
 import { bytesOf, findVersion, splitVersion, withVersion, type Key } from './key.ts'
-import { rsaBitsIfDue, usingKey } from './rotation.ts'
+import { onAnyNode, rsaBitsIfDue } from './rotation.ts'
 
 export const DEFAULT_HASH = 'sha2-256'
 
@@ -24,7 +24,7 @@ export const HMAC_PATH: PathSpec = {
   path: 'hmac/:name/:urlalgorithm?',
   fields: FIELDS,
   newRsaBits: rsaBitsIfDue,
-  operations: { write: usingKey(generate) },
+  operations: { write: onAnyNode(generate) },
 }
 
 const NO_KEY = 'encryption key not found'

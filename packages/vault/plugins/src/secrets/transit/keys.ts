@@ -22,7 +22,7 @@ import {
   onActiveNode,
   rotateKey,
   rsaBitsIfDue,
-  usingKey,
+  onAnyNode,
 } from './rotation.ts'
 import { showKey } from './show-key.ts'
 import { NO_ENTERPRISE_KEYS } from './enterprise-keys.ts'
@@ -58,7 +58,7 @@ export const KEY_PATHS: readonly PathSpec[] = [
     fields: FIELDS,
     newRsaBits: (request) =>
       findKey(request) === undefined ? rsaBitsOf(request.body?.['type']) : rsaBitsIfDue(request),
-    operations: { read: usingKey(read), write: onActiveNode(create), delete: onActiveNode(remove) },
+    operations: { read: onAnyNode(read), write: onActiveNode(create), delete: onActiveNode(remove) },
   },
   {
     path: 'keys/:name/rotate',

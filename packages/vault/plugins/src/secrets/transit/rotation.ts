@@ -93,14 +93,17 @@ export function isRotationDue(request: KeyRequest): boolean {
 }
 
 /**
- * Returns the RSA key size if a rotation is due, or else 0. Every path that calls `usingKey` needs this in its
+ * Returns the RSA key size if a rotation is due, or else 0. Every path that calls `onAnyNode` needs this in its
  * `newRsaBits`.
  */
 export const rsaBitsIfDue = (request: KeyRequest): number =>
   isRotationDue(request) ? rsaBitsOf(findKey(request)?.type) : 0
 
-/** An operation that every node handles with its own copy of the key, unless the key must be rotated first. */
-export const usingKey = (
+/**
+ * Defines an operation that any node handles with its own copy of the transit key. If the key's automatic rotation is
+ * due, the operation rotates the key first, which is a write and therefore needs the active node.
+ */
+export const onAnyNode = (
   handle: (context: PluginContext, key: Key | undefined) => Outcome,
 ): OperationSpec<PluginContext, Outcome> => ({
   on: 'any',

@@ -27,7 +27,7 @@ import { attempt, decodeBase64, decodeContext, fail, Failure, reject, valueOr } 
 import { DEFAULT_HASH, verifyHmacs } from './hmac.ts'
 import { canSign, KEY_TYPES } from './key-types.ts'
 import { parseInteger, type Key } from './key.ts'
-import { rsaBitsIfDue, usingKey } from './rotation.ts'
+import { onAnyNode, rsaBitsIfDue } from './rotation.ts'
 import { sign, verify, type SignatureOptions } from './signer.ts'
 import { NO_ENTERPRISE_KEYS } from './enterprise-keys.ts'
 
@@ -61,13 +61,13 @@ export const SIGNATURE_PATHS: readonly PathSpec[] = [
     path: 'sign/:name/:urlalgorithm?',
     fields: SIGN_FIELDS,
     newRsaBits: rsaBitsIfDue,
-    operations: { write: usingKey(signItems) },
+    operations: { write: onAnyNode(signItems) },
   },
   {
     path: 'verify/:name/:urlalgorithm?',
     fields: VERIFY_FIELDS,
     newRsaBits: rsaBitsIfDue,
-    operations: { write: usingKey(verifyItems) },
+    operations: { write: onAnyNode(verifyItems) },
   },
 ]
 
