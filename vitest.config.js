@@ -49,7 +49,8 @@ const FILES = IS_RESUMING
 
 const SHARED_PROCESS = { isolate: false, setup: ['test/kit/setup/shared-process.ts'] }
 const WAITING = { maxWorkers: WAITING_WORKERS, groupOrder: 2 }
-const BUSY = { maxWorkers: availableParallelism(), groupOrder: 1 }
+/** In `test:long`, the busy files share the workers of the waiting ones, so that no core stays idle. */
+const BUSY = IS_RESUMING ? WAITING : { maxWorkers: availableParallelism(), groupOrder: 1 }
 
 const project = (name, { isolate = true, external = BUILT, setup = [], maxWorkers, groupOrder = 0 } = {}) => ({
   test: {
@@ -99,8 +100,8 @@ export default defineConfig({
       }),
       project('slow', { ...WAITING, ...SHARED_PROCESS }),
       project('slow-isolated', WAITING),
+      project('long', WAITING),
       project('alone', { maxWorkers: 1, groupOrder: 3 }),
-      project('long', { maxWorkers: 1, groupOrder: 4 }),
     ],
   },
 })

@@ -1,7 +1,7 @@
 /**
  * Ends the log of `.ci/run`: times, skips, failures, and the counts. CI has every program that a test needs, so no skip
  * is expected. A step that skips a test, runs none, or fails without a failing test counts as one failure.
- * The tests that `test/kit/long-tests.ts` leaves to `test:long` are not skips: they are counted on a line of their own.
+ * The tests that are left to `test:long` or to the search are not skips: they are counted on lines of their own.
  */
 
 import { existsSync, readFileSync } from 'node:fs'
@@ -15,6 +15,7 @@ const TOTAL_MINUTES_MAX = 40
 const LOG_LINES_MAX = 30
 const MESSAGE_LENGTH_MAX = 1_000
 const LEFT_TO_LONG = 'left to test:long'
+const LEFT_TO_SEARCH = 'left to search'
 /** This variable selects the rows of slow tables. */
 const SELECTION = `FOURTWELVE_ROWS=${process.env['FOURTWELVE_ROWS']}`
 
@@ -45,6 +46,7 @@ const printTimes = (label, ...seconds) =>
 
 const total = { passed: 0, failed: 0, skipped: 0 }
 let leftToLong = 0
+let leftToSearch = 0
 let totalCpuSeconds = 0
 /** @type {string[]} */
 const problems = []
@@ -69,12 +71,16 @@ for (const line of readLines('steps')) {
         leftToLong += 1
         continue
       }
+      if (ancestorTitles.includes(LEFT_TO_SEARCH)) {
+        leftToSearch += 1
+        continue
+      }
       const outcome = status === 'passed' || status === 'failed' ? status : 'skipped'
       count[outcome] += 1
       const why = (failureMessages ?? []).join('\n').slice(0, MESSAGE_LENGTH_MAX)
       if (outcome !== 'passed') problems.push(`${outcome}: ${label}: ${fullName}\n${why}`.trimEnd())
     }
-    const variables = step === 'long' ? 'FOURTWELVE_LONG=1' : SELECTION
+    const variables = step === 'long' ? `${SELECTION} FOURTWELVE_LONG=1` : SELECTION
     if (ofFile === 'failed')
       problems.push(['To repeat it:', variables, 'npx vitest run', relative('.', name)].join(' '))
   }
@@ -101,6 +107,7 @@ const minutes = Math.ceil(Number(totalSeconds) / 60)
 if (isWholeRun && minutes > TOTAL_MINUTES_MAX)
   console.log(`warning: this run took ${minutes} minutes, which is more than ${TOTAL_MINUTES_MAX}`)
 for (const problem of problems) console.log(problem)
+if (leftToSearch > 0) console.log(`Left to npm run search: ${leftToSearch} rows of tables`)
 const longFiles = isWholeRun ? readLines('long-files').length : 0
 const andFiles = longFiles === 0 ? '' : `, and ${longFiles} whole files`
 if (leftToLong + longFiles > 0)

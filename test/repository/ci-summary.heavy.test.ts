@@ -9,7 +9,9 @@ import { createFolder } from '../kit/folders.ts'
 
 const SUMMARY = fileURLToPath(new URL('../../.ci/summary.js', import.meta.url))
 
-/** `long` stands for a test that is left to `test:long`. */
+const LEFT_OUT = { long: 'left to test:long', search: 'left to search' }
+
+/** The statuses `long` and `search` stand for tests that are left to those commands. */
 function summarize(
   step: string,
   statuses: readonly string[] | null,
@@ -22,8 +24,8 @@ function summarize(
   writeFileSync(join(folder, `${name}.log`), 'skipped: no Go\nthe last line\n')
   if (longFiles !== undefined) writeFileSync(join(folder, 'long-files'), longFiles)
   const assertionResults = statuses?.map((status) =>
-    status === 'long'
-      ? { status: 'skipped', fullName: 'works', ancestorTitles: ['left to test:long'] }
+    status in LEFT_OUT
+      ? { status: 'skipped', fullName: 'works', ancestorTitles: [LEFT_OUT[status]] }
       : { status, fullName: 'works', ancestorTitles: [] },
   )
   const status = statuses?.includes('failed') === true ? 'failed' : 'passed'
@@ -36,8 +38,9 @@ function summarize(
 
 test.each([
   ['test one 1 1', ['failed'], '0 passed, 1 failed, 0 skipped', 1, 'it: FOURTWELVE_ROWS=12ab npx vitest run a.test.ts'],
-  ['test long 1 1', ['failed'], '0 passed, 1 failed, 0 skipped', 1, 'it: FOURTWELVE_LONG=1 npx'],
+  ['test long 1 1', ['failed'], '0 passed, 1 failed, 0 skipped', 1, '=12ab FOURTWELVE_LONG=1 npx'],
   ['test one 0 1', ['passed', 'long', 'skipped'], '1 passed, 1 failed, 1 skipped', 1, 'test:long: 1 tests'],
+  ['test one 0 1', ['passed', 'search'], '1 passed, 0 failed, 0 skipped', 0, 'npm run search: 1 rows'],
   ['test one 0 1', ['passed'], '1 passed, 0 failed, 0 skipped', 0, '32 s    27 s  a.test.ts'],
   ['test one 1 1', ['passed', 'failed'], '1 passed, 1 failed, 0 skipped', 1, 'failed: a.test.ts (one): works'],
   ['test one 0 1', ['passed', 'skipped'], '1 passed, 1 failed, 1 skipped', 1, 'skipped: no Go'],

@@ -11,7 +11,7 @@ import { listFilesLeft, listLongFiles } from './resume.ts'
 test('every file with a long test is selected, and a file that would only repeat CI is not', () => {
   const selected = listLongFiles()
   const hasLongTests = (file) =>
-    file.includes('.long.') || /IS_LONG|ToLong\(|sampleRows\(/.test(readFileSync(file, 'utf8'))
+    file.includes('.long.') || /IS_LONG|ToLong\(|(sample|searchLong)Rows\(/.test(readFileSync(file, 'utf8'))
   const missed = TEST_FILES.filter((file) => !selected.includes(file) && hasLongTests(file))
   expect(missed.filter((file) => !/^test\/(kit|repository)\/[^/]*(long\/)?[^/]*$/.test(file))).toEqual([])
   expect(selected).not.toContain('packages/fourtwelve/test/bin.slow.test.ts')
@@ -19,7 +19,7 @@ test('every file with a long test is selected, and a file that would only repeat
 
 test('only a file whose tests have all passed is left out, until the sources change', () => {
   const tests = {
-    'passes.test.js': "test('a', () => {})",
+    'passes.test.js': "test('a', () => {}); describe.skip('left to search', () => test('b', () => {}))",
     'fails.test.js': "test('a', () => {}); test('b', () => expect(1).toBe(2))",
     'skips.test.js': "test('a', () => {}); test.skip('b', () => {})",
     'hook-fails.test.js': "test('a', () => {}); afterAll(() => expect(1).toBe(2))",

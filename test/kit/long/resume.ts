@@ -6,10 +6,12 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative, sep } from 'node:path'
 import type { Reporter, TestModule, Vitest } from 'vitest/node'
 import { ROOT } from '../../../packages/fourtwelve/clone/sources.js'
+import type { LeftOut } from '../row-samples.ts'
 import { filterDependents } from '../setup/dependencies.ts'
 import { findKind, TEST_FILES } from '../setup/kinds.ts'
 
 const DIFF_BYTES_MAX = 256 * 1024 * 1024
+const LEFT_TO_SEARCH: LeftOut = 'left to search'
 
 /** Returns the path of the record for the current commit. Uncommitted changes and new files select another record. */
 function locateRecord(root: string): string {
@@ -24,7 +26,8 @@ function locateRecord(root: string): string {
 export function listLongFiles(): string[] {
   const others = TEST_FILES.filter((file) => ['busy', 'slow', 'alone'].includes(findKind(file)))
   const withLongTests = filterDependents(others, 'test/kit/long-tests.ts')
-  return [...withLongTests, ...TEST_FILES.filter((file) => findKind(file) === 'long')]
+  const withLongRows = others.filter((file) => readFileSync(join(ROOT, file), 'utf8').includes('searchLongRows('))
+  return [...new Set([...withLongTests, ...withLongRows]), ...TEST_FILES.filter((file) => findKind(file) === 'long')]
 }
 
 /** Lists those of the files that have not passed yet. */
@@ -48,7 +51,9 @@ export class PassRecorder implements Reporter {
   }
 
   onTestModuleEnd(file: TestModule): void {
-    const isWhole = [...file.children.allTests()].every((test) => test.result().state === 'passed')
+    const isWhole = [...file.children.allTests()].every(
+      (test) => test.result().state === 'passed' || test.fullName.includes(LEFT_TO_SEARCH),
+    )
     if (isWhole && file.state() === 'passed')
       appendFileSync(this.record, `${relative(this.root, file.moduleId).replaceAll(sep, '/')}\n`)
   }

@@ -2,6 +2,7 @@
 
 import { describe, expect, test, vi } from 'vitest'
 import { leaveRowsToLong, sampleRows } from '../../kit/long-tests.ts'
+import { searchLongRows } from '../../kit/search-rows.ts'
 import { BUGS, CLIENTS, CORRECT } from './clients/index.js'
 import { gradeClient, type Grade } from './grade-client.ts'
 import { IS_UPDATE, isTrial, needsUpdate, readResults, storeResult, type CorpusClient } from './results.ts'
@@ -47,14 +48,17 @@ describe.concurrent('grade', () => {
   })
 
   // A correct client needs all trials, which take minutes.
-  test.each(leaveRowsToLong(CORRECT))('passes $name', async (client) => {
+  test.each(searchLongRows(6, CORRECT))('passes $name', async (client) => {
     expect(await gradeClient(client, [])).toEqual({ result: 'pass', reasons: '' })
   })
 })
 
 // Most correct clients retry for longer than `long-outage` waits, so this test makes them give up at each request.
-test.concurrent.each(leaveRowsToLong(CORRECT))('$name does no harm if it gives up after one retry', async (client) => {
-  const flags = ['--only', 'long-outage', '--positions', '100']
-  // The grade is inconclusive if the client keeps running or exits with 0, so only a failure counts.
-  expect((await gradeClient(client, flags, 1)).reasons).toBe('')
-})
+test.concurrent.each(searchLongRows(6, CORRECT))(
+  '$name does no harm if it gives up after one retry',
+  async (client) => {
+    const flags = ['--only', 'long-outage', '--positions', '100']
+    // The grade is inconclusive if the client keeps running or exits with 0, so only a failure counts.
+    expect((await gradeClient(client, flags, 1)).reasons).toBe('')
+  },
+)

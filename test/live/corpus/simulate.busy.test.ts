@@ -1,7 +1,7 @@
 /** Checks that `simulate` still finds the bugs that it has found. */
 
 import { expect, test } from 'vitest'
-import { leaveRowsToLong, sampleRows } from '../../kit/long-tests.ts'
+import { searchLongRows, searchRows } from '../../kit/search-rows.ts'
 import { BUGS } from './clients/index.js'
 import { IS_UPDATE, needsUpdate, readResults, storeResult } from './results.ts'
 import { findsBug } from './simulate-client.ts'
@@ -26,7 +26,7 @@ if (IS_UPDATE) {
   const quick = found.filter(({ name }) => !SLOW_BUGS.includes(name))
   const slow = found.filter(({ name }) => SLOW_BUGS.includes(name))
 
-  test.each([...sampleRows(40, quick), ...leaveRowsToLong(slow)])('finds $name', async (bug) => {
+  test.each([...searchRows(40, quick), ...searchLongRows(slow.length, slow)])('finds $name', async (bug) => {
     expect(await findsBug(bug)).toBe(true)
   })
 }

@@ -4,7 +4,7 @@ import { startCluster } from 'fourtwelve'
 import { readFileSync } from 'node:fs'
 import type { Locator, Page } from 'playwright-core'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { sampleRows } from '../../kit/long-tests.ts'
+import { leaveToLong, sampleRows } from '../../kit/long-tests.ts'
 import { command } from '../../../packages/fourtwelve/test/memory-io.ts'
 import { hasBrowser } from './browser.ts'
 import { REPORT, saveViews, settled } from './saved-views.ts'
@@ -73,15 +73,17 @@ async function paste(text: string, mitigation: string) {
 describe.skipIf(!hasBrowser())('a page', () => {
   const { open, openAddress, save } = saveViews()
 
-  it.each([
-    ['playground', '.lag-word'],
-    ['playground', '.pill.lag'],
-    ['playground', '.pill.time'],
-    ['playground', '.knob'],
-    ['steps', '.lag-word'],
-    ['comparison', '.lag-word'],
-    ['comparison', '.knob'],
-  ])('%s lets a finger drag %s as far as a mouse does', async (view, selector) => {
+  it.each(
+    sampleRows(3, [
+      ['playground', '.lag-word'],
+      ['playground', '.pill.lag'],
+      ['playground', '.pill.time'],
+      ['playground', '.knob'],
+      ['steps', '.lag-word'],
+      ['comparison', '.lag-word'],
+      ['comparison', '.knob'],
+    ]),
+  )('%s lets a finger drag %s as far as a mouse does', async (view, selector) => {
     const texts: (string | null)[] = []
     for (const by of ['finger', 'mouse'] as const) {
       const { page } = await open(view, '', by === 'finger' ? PHONE : { viewport: PHONE.viewport })
@@ -172,15 +174,17 @@ describe.skipIf(!hasBrowser())('a page', () => {
     ])
   })
 
-  it('of a comparison prints commands that give its rows at another lag, and the counts of an opened run', async () => {
-    const { page } = await open('comparison', '#lag=3.5s', CLIPBOARD)
-    await page.locator('.estimate').first().waitFor({ state: 'detached' })
-    const row = page.locator('tr', { has: page.locator('.title', { hasText: /^go$/ }) })
-    const { failed_share: share, jobs } = await paste(await copy(page, /^Copy: The same on/), 'go')
-    expect(await row.locator('td.bad').first().innerText()).toContain(`${Math.round(share * 100)} %`)
-    await row.getByRole('button', { name: /run/ }).click()
-    await page.locator('h1:visible', { hasText: `${Math.round(share * jobs)} of ${jobs} jobs failed` }).waitFor()
-    await settled(page)
-    expect(await paste(await copy(page, /^Copy: The same run/), 'go')).toMatchObject({ failed_share: share, jobs })
-  })
+  leaveToLong(() =>
+    it('of a comparison prints commands that give its rows at another lag, and the counts of an opened run', async () => {
+      const { page } = await open('comparison', '#lag=3.5s', CLIPBOARD)
+      await page.locator('.estimate').first().waitFor({ state: 'detached' })
+      const row = page.locator('tr', { has: page.locator('.title', { hasText: /^go$/ }) })
+      const { failed_share: share, jobs } = await paste(await copy(page, /^Copy: The same on/), 'go')
+      expect(await row.locator('td.bad').first().innerText()).toContain(`${Math.round(share * 100)} %`)
+      await row.getByRole('button', { name: /run/ }).click()
+      await page.locator('h1:visible', { hasText: `${Math.round(share * jobs)} of ${jobs} jobs failed` }).waitFor()
+      await settled(page)
+      expect(await paste(await copy(page, /^Copy: The same run/), 'go')).toMatchObject({ failed_share: share, jobs })
+    }),
+  )
 })

@@ -1,14 +1,14 @@
 /** `bench --check` does not pass a file whose harm its live runs have missed, or that no threshold counts. */
 
 import { describe, expect, test } from 'vitest'
-import { sampleRows } from '../../kit/long-tests.ts'
+import { searchRows } from '../../kit/search-rows.ts'
 import { ask, ROWS, UNCOUNTED } from './rows.ts'
 
 const CHECK = 'bench --mitigation none --check'
 
 describe('rare conditions', () => {
   const rare = ROWS.filter(({ timing }) => timing === 'rare')
-  test.each(sampleRows(rare.length, rare))('$name', async ({ word, file }) => {
+  test.each(searchRows(rare.length, rare))('$name', async ({ word, file }) => {
     const { code, json } = await ask({ ...file, duration: '1s' }, CHECK)
     expect(code).not.toBe(0)
     expect(json.unmet_conditions).toEqual([
@@ -17,7 +17,7 @@ describe('rare conditions', () => {
   })
 })
 
-test.each(sampleRows(2, UNCOUNTED))('a file with $name does not pass', async ({ file }) => {
+test.each(searchRows(2, UNCOUNTED))('a file with $name does not pass', async ({ file }) => {
   // `bench` judges only jobs, so a failed step makes it inconclusive.
   expect((await ask(file, CHECK)).code).toBe('steps' in file ? 2 : 3)
 })

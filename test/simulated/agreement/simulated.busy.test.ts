@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest'
-import { sampleRows } from '../../kit/long-tests.ts'
+import { searchRows } from '../../kit/search-rows.ts'
 import { ask, CONTROLS, judge, ROWS, UNCOUNTED } from './rows.ts'
 
 const JUDGES = ['run', 'fuzz --seeds 1..3 --jobs 1']
@@ -14,7 +14,7 @@ const SWEEP = ['sweep --over standbys=2 --jobs 1', ({ code }) => code === 0]
 const COMPARE = ['compare --only none --jobs 1', ({ json }) => json.rows[0].verdict === 'safe']
 
 describe('harmful conditions', () => {
-  test.each(sampleRows(18, ROWS))('$name', async ({ word, timing, file, proof }) => {
+  test.each(searchRows(36, ROWS))('$name', async ({ word, timing, file, proof }) => {
     // A threshold that is missed at once spares the repeats.
     const proven = await ask({ ...file, ...proof, expect: { thresholds: { jobs: ['count==0'] } } }, 'run')
     expect(proven.json.counters.wrong_jobs).toBeGreaterThan(0)
@@ -35,7 +35,7 @@ test.each(UNCOUNTED)('harm fails a file with $name', async ({ file }) => {
 })
 
 describe('the same jobs without a condition', () => {
-  test.each(sampleRows(6, CONTROLS))('$name', async ({ file }) => {
+  test.each(searchRows(6, CONTROLS))('$name', async ({ file }) => {
     for (const line of JUDGES) expect(await judge(file, `${line} --strict`), line).toBe('pass')
     for (const [line, isClean] of [SWEEP, COMPARE]) {
       const result = await ask(file, line)

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { startIn } from '../../../packages/fourtwelve/test/start-process.ts'
-import { sampleRows } from '../../kit/long-tests.ts'
+import { searchRows } from '../../kit/search-rows.ts'
 
 const DIRECTORY = fileURLToPath(new URL('../../../scenarios/', import.meta.url))
 const files = readdirSync(DIRECTORY).filter((name) => name.endsWith('.yaml'))
@@ -16,7 +16,7 @@ const rows = ['', '--seed=2', '--seed=3', '--seed=4', '--seed=6'].flatMap((seed)
   [0, 1, 2, 3, 4].map((part) => [part, seed] as const),
 )
 
-test.each(sampleRows(rows.length, rows))('part %i of the bundled scenarios passes with --strict %s', (part, seed) => {
+test.each(searchRows(rows.length, rows))('part %i of the bundled scenarios passes with --strict %s', (part, seed) => {
   const paths = files.filter((_, at) => at % 5 === part).map((file) => join(DIRECTORY, file))
   const { code, out } = start('run', ...paths, '--strict', ...(seed === '' ? [] : [seed]))
   expect(code, out).toBe(0)

@@ -15,7 +15,7 @@ import {
 import { seconds } from '@fourtwelve/protocol'
 import { constantLag } from '@fourtwelve/runtime-contract'
 import { expect, it } from 'vitest'
-import { sampleRows } from '../../../../test/kit/long-tests.ts'
+import { searchRows } from '../../../../test/kit/search-rows.ts'
 import { testOwnJobs } from '../dist/lag-limits/own-jobs.js'
 import { jobs, load, READ, run } from './run-comparison.ts'
 
@@ -229,7 +229,7 @@ const BUILT_IN = Object.keys(WORKLOADS).flatMap((name) =>
   ].map((flags) => [name, flags]),
 )
 
-it.each(sampleRows(10, BUILT_IN))(
+it.each(searchRows(10, BUILT_IN))(
   'confirms the recommendation for the built-in jobs %s with %j',
   async (name, flags) => {
     const workload = thinSample(load(name, { ...flags, lag: '300ms' }), 100)

@@ -13,7 +13,7 @@ import {
 } from '@fourtwelve/comparison'
 import { comparisonJson } from '@fourtwelve/report'
 import { expect, test } from 'vitest'
-import { sampleRows } from '../../../../test/kit/long-tests.ts'
+import { searchRows } from '../../../../test/kit/search-rows.ts'
 import { load, run } from '../../../checking/comparison/test/run-comparison.ts'
 import { command } from '../memory-io.ts'
 import { simulateInThisThread } from '../this-thread.ts'
@@ -85,7 +85,7 @@ async function checkReadOnlyFix(flags: Flags) {
 }
 
 test.each(
-  sampleRows<Flags>(20, [
+  searchRows<Flags>(20, [
     {},
     { lag: '300ms..3s' },
     { lag: '4ms' },
@@ -153,7 +153,7 @@ test.each(
   if ((flags.flow ?? flags.dialect) === undefined) await checkReadOnlyFix(flags)
 })
 
-test.each(sampleRows(4, ['none', 'go', 'new-token-forwarding', 'sticky']))(
+test.each(searchRows(4, ['none', 'go', 'new-token-forwarding', 'sticky']))(
   'compare agrees with sweep on both sides of each lag at which %s breaks',
   async (only) => {
     const { points, break_points: breaks } = await readJson(['sweep', '--over', 'lag=10ms..5s', '--only', only])

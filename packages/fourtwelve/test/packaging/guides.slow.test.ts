@@ -138,9 +138,12 @@ describe.each(TOOLS)('with the %s tools', (age, versions) => {
     expect(readdirSync(project).filter((name) => name.endsWith('.tgz'))).toEqual([`fourtwelve-${version}.tgz`])
   })
 
-  test('npm start passes in the clone', async () => {
-    expect(await must('npm start', clone, path)).toMatch(/^PASS /m)
-  })
+  // In CI, documentation-commands.slow.test.ts runs `npm start`.
+  leaveToLong(() =>
+    test('npm start passes in the clone', async () => {
+      expect(await must('npm start', clone, path)).toMatch(/^PASS /m)
+    }),
+  )
 
   test("the README's test finds its 412 and passes with its fix, after npm install and npm ci", async () => {
     await must('npm install && npm ci', project, path)
@@ -164,9 +167,8 @@ describe.each(TOOLS)('with the %s tools', (age, versions) => {
       for (const name of names) cpSync(join(directory, shipped, name), join(directory, name))
     })
 
-    // The first example takes long, and also runs as a test of the repository.
-    const [modelBased, ...others] = Object.values(EXAMPLES)
-    test.each([...leaveRowsToLong([modelBased]), ...others])('pass: %s', async (command, expected) => {
+    // In CI, npm-package.slow.test.ts runs these examples, and the first one is a test of the repository.
+    test.each(leaveRowsToLong(Object.values(EXAMPLES)))('pass: %s', async (command, expected) => {
       expect(await must(command, directory, path)).toMatch(expected)
     })
 
@@ -210,16 +212,6 @@ describe.each(TOOLS)('with the %s tools', (age, versions) => {
     }),
   )
 
-  leaveToLong(() =>
-    test('npx runs it from git, and says that it is not installed', async () => {
-      const { command } = readInstallation('once, from git')
-      // npx keeps what it installs in its cache for good.
-      const out = await must(`npm_config_cache=${home}/cache ${complete(command)}`, home, path)
-      expect(out).toMatch(/^Recommended: /m)
-      expect(out).toContain('fourtwelve is not installed here')
-    }),
-  )
-
   test('a global installation gives the command in every directory', async () => {
     const { command } = readInstallation('in every directory')
     await must(`npm_config_prefix=${home}/global ${command}`, project, path)
@@ -228,9 +220,19 @@ describe.each(TOOLS)('with the %s tools', (age, versions) => {
 
   if (versions === OLD) return
 
-  describe('npm install from git', () => {
-    beforeAll(installFromGit)
-    testInstalledPackage(join(home, 'from-git'))
+  leaveToLong(() => {
+    describe('npm install from git', () => {
+      beforeAll(installFromGit)
+      testInstalledPackage(join(home, 'from-git'))
+    })
+
+    test('npx runs it from git, and says that it is not installed', async () => {
+      const { command } = readInstallation('once, from git')
+      // npx keeps what it installs in its cache for good.
+      const out = await must(`npm_config_cache=${home}/cache ${complete(command)}`, home, path)
+      expect(out).toMatch(/^Recommended: /m)
+      expect(out).toContain('fourtwelve is not installed here')
+    })
   })
 
   test.each(

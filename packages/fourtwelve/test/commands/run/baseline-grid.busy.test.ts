@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from 'vitest'
-import { leaveRowsToLong, sampleRows } from '../../../../../test/kit/long-tests.ts'
+import { searchLongRows, searchRows } from '../../../../../test/kit/search-rows.ts'
 import { command } from '../../memory-io.ts'
 
 const LOGIN = {
@@ -148,7 +148,7 @@ const NEW_CLIENTS = Object.entries({
 } satisfies Edits)
 const HARMLESS = [...cross([...GRID, ...OTHERS], NEW_CLIENTS), ...cross(OTHERS, RENAMINGS)]
 
-test.each([...sampleRows(21, REGRESSIONS), ...leaveRowsToLong(RARE_REGRESSIONS)])(
+test.each([...searchRows(21, REGRESSIONS), ...searchLongRows(RARE_REGRESSIONS.length, RARE_REGRESSIONS)])(
   'a file with %s does not pass with %s (main.%s)',
   async (_, __, kind, file, edit) => {
     const { code, reasons } = await compare(file, await Promise.resolve(edit(file)), kind)
@@ -157,7 +157,7 @@ test.each([...sampleRows(21, REGRESSIONS), ...leaveRowsToLong(RARE_REGRESSIONS)]
   },
 )
 
-test.each([...sampleRows(10, HARMLESS), ...leaveRowsToLong(cross(RARE, NEW_CLIENTS.slice(1)))])(
+test.each([...searchRows(10, HARMLESS), ...searchLongRows(RARE.length, cross(RARE, NEW_CLIENTS.slice(1)))])(
   'a file with %s passes with %s (main.%s)',
   async (_, __, kind, file, edit) => {
     expect(await compare(file, edit(file), kind)).toEqual({ code: 0, reasons: [] })

@@ -6,7 +6,7 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { createSharedFolder } from '../../../../../test/kit/folders.ts'
-import { sampleRows } from '../../../../../test/kit/long-tests.ts'
+import { searchRows } from '../../../../../test/kit/search-rows.ts'
 import { describeGrade } from '../verdicts/driver/describe-grade.ts'
 import { gradeCase } from '../verdicts/driver/grade-case.ts'
 import { PAIRS, PREPARATION } from './pairs.ts'
@@ -34,7 +34,7 @@ describe.each(['vault', 'openbao'] as const)('%s', (dialect) => {
     }
   }
 
-  test.each(sampleRows(23, PAIRS))('$name', async (pair) => {
+  test.each(searchRows(23, PAIRS))('$name', async (pair) => {
     const { expected, isHarmed } = await referee.judge(pair, false)
     const ofPlain = await grade(pair.write({ sendsIndex: false, expected }))
     const ofIndex = await grade(pair.write({ sendsIndex: true, expected }))
