@@ -43,6 +43,15 @@ export type Variables = ReadonlyMap<string, JsonValue>
 
 export const isLocalStorage = (type: string): boolean => LOCAL.includes(type)
 
+const HA_STORAGE = /^ha_(?:storage|backend)\./
+
+/**
+ * Returns whether a storage allows no standbys, whatever `ha_enabled` says. An `ha_storage` block gives standbys to any
+ * storage that servers can share.
+ */
+export const allowsNoStandbys = (type: string, settings: readonly Setting[]): boolean =>
+  isLocalStorage(type) || (NEVER.includes(type) && !settings.some(({ path }) => HA_STORAGE.test(path)))
+
 export const isKnownStorage = (type: string): boolean =>
   SWITCHES.has(type) || [ALWAYS, NEVER, LOCAL].some((types) => types.includes(type))
 
@@ -57,7 +66,7 @@ export interface NoCluster {
 export function findNoCluster(storage: string, settings: readonly Setting[], variables: Variables): NoCluster | null {
   // An `ha_storage` block holds the lock in place of the storage, and a later block replaces an earlier one.
   const findLast = (path: RegExp): Setting | undefined => settings.findLast((setting) => path.test(setting.path))
-  const separate = findLast(/^ha_(?:storage|backend)\./)
+  const separate = findLast(HA_STORAGE)
   const last = separate ?? findLast(/^(?:storage|backend)\./)
   const type = separate === undefined ? storage : readStorageType(separate.path.split('.')[1] ?? '')
   if (ALWAYS.includes(type)) return null

@@ -18,7 +18,13 @@ import { parseServeConfig, STANDBYS_MAX, type HelmKey } from '@fourtwelve/scenar
 import { UserError } from '@fourtwelve/text'
 import { parseMicros, weakBool, weakInt } from '@fourtwelve/vault-sdk/formats'
 import { listSettings, type Setting } from './config-settings.ts'
-import { findNoCluster, isKnownStorage, isLocalStorage, readStorageType } from './high-availability.ts'
+import {
+  allowsNoStandbys,
+  findNoCluster,
+  isKnownStorage,
+  isLocalStorage,
+  readStorageType,
+} from './high-availability.ts'
 import { unpackKubernetesFiles, type ConfigFile } from './kubernetes-files.ts'
 import { combineListeners, findListener, hasTypeLabel } from './listeners.ts'
 import { hasOpenBaoTag, type ServerImage } from './server-image.ts'
@@ -203,15 +209,17 @@ export function readVaultConfig(
         ignored.add(`${block}.${block === 'storage' ? key : type}`)
     }
   }
+  const settings = read.flatMap((one) => one.settings)
+  const hasNoStandbys = storage !== null && allowsNoStandbys(storage, settings)
   const isShared =
-    storage !== null && storage !== 'raft' && isKnownStorage(storage) && !isLocalStorage(storage) && !isStorageGuessed
+    storage !== null && storage !== 'raft' && isKnownStorage(storage) && !hasNoStandbys && !isStorageGuessed
   const isSharedStorageReplaced = isShared && (dialect === 'openbao' || storage !== 'consul')
-  if (dialect === 'openbao' && storage !== null && storage !== 'raft')
+  if (hasNoStandbys)
+    warnings.add(`The storage ${storage} has no standbys. Integrated storage (raft) is simulated in its place.`)
+  else if (dialect === 'openbao' && storage !== null && storage !== 'raft')
     warnings.add(
       `For OpenBao, integrated storage (raft) is simulated in place of ${storage}.${isShared ? ' Your standbys may return far fewer stale values, especially from KV version 2.' : ''}`,
     )
-  else if (storage !== null && isLocalStorage(storage))
-    warnings.add(`The storage ${storage} has no standbys. Integrated storage (raft) is simulated in its place.`)
   else if (storage !== null && storage !== 'raft' && isStorageGuessed)
     warnings.add(`The files do not settle that the storage is ${storage}, so integrated storage (raft) is simulated.`)
   else if (storage !== null && !isKnownStorage(storage))
@@ -238,7 +246,6 @@ export function readVaultConfig(
   const others = replicas === null ? nodes - (nodes % 2) : replicas - 1
   const standbys = others < 1 ? null : Math.min(STANDBYS_MAX, others)
   if (replicas !== null && others > STANDBYS_MAX) warnings.add(`Of ${others} standbys, ${STANDBYS_MAX} are simulated.`)
-  const settings = read.flatMap((one) => one.settings)
   // Servers cannot share a local storage, so only a stated number shows that there are several.
   const mayBeSeveral = replicas === null ? !isLocalStorage(storage ?? '') : replicas > 1
   const noCluster = storage !== null && mayBeSeveral ? findNoCluster(storage, settings, unpacked.variables) : null

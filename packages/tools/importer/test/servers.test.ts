@@ -153,3 +153,22 @@ test.each([
 ])('the scenario has the key that the chart reads: %s', async (text, key) => {
   expect(parse((await importText(text)).text).helm_key).toBe(key)
 })
+
+test.each([
+  ['file', 'storage "file" {}', 'vault'],
+  ['file', 'storage "file" {}', 'openbao'],
+  ['inmem', 'storage "inmem" {}', 'openbao'],
+  ['pebbledb', 'storage "pebbledb" {}', undefined],
+  ['s3', withConfig('storage "s3" {}', 1), 'vault'],
+  ['azure', withConfig('storage "Azure" {}', 1), 'vault'],
+] as const)('one server on %s has no standbys: %j, %s', async (storage, config, dialect) => {
+  const { text, warnings } = await importFiles([{ name: 'a', chunks: [Buffer.from(config)] }], undefined, dialect)
+  expect(warnings.join(' ')).toContain(`The storage ${storage} has no standbys.`)
+  expect(parse(text).server?.switches?.storage).toBeUndefined()
+})
+
+test('an ha_storage block gives standbys to a storage without high availability', async () => {
+  const { text, warnings } = await importText(withConfig('storage "s3" {}\nha_storage "consul" {}'))
+  expect(warnings.join(' ')).not.toContain('no standbys')
+  expect(parse(text).server).toMatchObject(ON_CONSUL)
+})
