@@ -41,6 +41,28 @@ const BATCH_TOKEN_LIMIT: KnownError = {
   page: 'docs/mitigations.md#batch-tokens',
 }
 
+const CAUSES_OF_DENIAL: readonly string[] = [
+  'No policy of the token allows it. Check with `vault token capabilities PATH`; KV version 2 has data/ in its paths.',
+  'The token is missing, expired, revoked, or for another address or namespace. Check with `vault token lookup`.',
+]
+
+const PERMISSION_DENIED: KnownError = {
+  name: 'permission-denied',
+  title: 'permission denied',
+  status: 403,
+  pattern: new RegExp(`${DENIED.source}|preflight capability check returned 403|Permission Denied to (?:path|secret)`),
+  isGeneric: true,
+  meaning: 'Vault refused the request. It has the same text for all of these causes:',
+  causes: [
+    ...CAUSES_OF_DENIAL,
+    'If the request is a login, the mount is wrong, the TokenReview of Kubernetes failed, or the user is locked out.',
+  ],
+  lag: ['possibly', 'If only standbys refuse it, they probably lack a new policy or token. Try the active node.'],
+  retry: ['safe', 'A retry helps only right after a change. If the token has limited uses, each attempt spends one.'],
+  scenario: '20-policy-change-on-standby',
+  page: 'docs/vault/replication.md#stale-reads',
+}
+
 /**
  * The known errors about logins, tokens and leases. The first match wins, so an error must come before any error whose
  * message is a substring of its own.
@@ -213,24 +235,17 @@ export const AUTH_ERRORS: readonly KnownError[] = [
     scenario: null,
     page: 'docs/vault/tokens.md#token-renewal',
   },
+  { ...PERMISSION_DENIED, explainsStatus: true },
   {
-    name: 'permission-denied',
-    title: 'permission denied',
-    status: 403,
-    pattern: new RegExp(
-      `${DENIED.source}|preflight capability check returned 403|Permission Denied to (?:path|secret)`,
-    ),
-    explainsStatus: true,
-    isGeneric: true,
-    meaning: 'Vault refused the request. It has the same text for all of these causes:',
+    ...PERMISSION_DENIED,
+    title: 'Access denied to Vault Secrets at',
+    // Jenkins's Vault plugin has used the second wording since November 2023.
+    pattern: /Access denied to Vault (?:Secrets at\b|path ')/,
+    meaning: "Jenkins's Vault plugin prints this for any 403, and drops the response's body. A 403 has these causes:",
     causes: [
-      'No policy of the token allows it. Check with `vault token capabilities PATH`; KV version 2 has data/ in its paths.',
-      'The token is missing, expired, revoked, or for another address or namespace. Check with `vault token lookup`.',
-      'If the request is a login, the mount is wrong, the TokenReview of Kubernetes failed, or the user is locked out.',
+      ...CAUSES_OF_DENIAL,
+      'A proxy in front of Vault has refused the request. Repeat the request with curl to see the body.',
     ],
-    lag: ['possibly', 'If only standbys refuse it, they probably lack a new policy or token. Try the active node.'],
-    retry: ['safe', 'A retry helps only right after a change. If the token has limited uses, each attempt spends one.'],
-    scenario: '20-policy-change-on-standby',
-    page: 'docs/vault/replication.md#stale-reads',
+    scenario: null,
   },
 ]

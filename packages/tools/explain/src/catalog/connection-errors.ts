@@ -30,6 +30,20 @@ export const CONNECTION_ERRORS: readonly KnownError[] = [
     retry: ['safe', 'The request never arrived. A retry helps only if the name is right.'],
   }),
   describe({
+    name: 'connect-timeout',
+    title: 'HTTP connect timed out',
+    pattern: /\bHttpConnectTimeoutException\b(?:: HTTP connect timed out)?|HTTP connect timed out/,
+    meaning: "Java's HTTP client could not open a connection within its connect timeout.",
+    causes: [
+      'If it always fails, the address is wrong, or a firewall or network policy drops the packets.',
+      'If it fails during an election or a restart, a load balancer, a Service or a redirect may still point to a node that is gone.',
+    ],
+    retry: [
+      'safe',
+      'The request was not sent. To survive an election, keep retrying until the cluster has an active node.',
+    ],
+  }),
+  describe({
     name: 'wrong-scheme',
     title: 'HTTP and HTTPS are mixed up',
     pattern: /server gave HTTP response to HTTPS client|Client sent an HTTP request to an HTTPS server/,
