@@ -17,6 +17,7 @@ export {
   formatVerdict,
   formatWarning,
   joinSections,
+  type Hint,
   type Screen,
   type Section,
   type Status,

@@ -11,6 +11,9 @@ export type Status = 'pass' | 'fail' | 'unknown'
 /** A group of output lines that belong together. Sections are printed with a blank line between them. */
 export type Section = readonly string[]
 
+/** A command that is too long to share a line with its purpose gets a line of its own. */
+export type Hint = string | { readonly purpose: string; readonly command: string }
+
 export interface Screen {
   /** A line or two that say what was run. */
   readonly subject: Section
@@ -21,7 +24,7 @@ export interface Screen {
   /** Sentences that only inform, and never change a verdict. */
   readonly notes?: readonly string[]
   /** Suggestions for what the user can do next. A hint is never wrapped, so that a command in it can be copied. */
-  readonly hints?: readonly string[]
+  readonly hints?: readonly Hint[]
   /**
    * The last lines of the output. They come from `formatVerdict`, or state the answer of a command that neither passes
    * nor fails.
@@ -77,7 +80,8 @@ export function formatWarning(text: string, style: TextStyle): Section {
 
 export const formatNote = (text: string, style: TextStyle): Section => wrapAfter('note: ', text, style, style.dim)
 
-export const formatHint = (text: string, style: TextStyle): string => `${style.dim('hint:')} ${oneLine(text)}`
+export const formatHint = (hint: Hint, style: TextStyle): string =>
+  `${style.dim('hint:')} ${typeof hint === 'string' ? oneLine(hint) : `${hint.purpose}:\n${INDENT}${oneLine(hint.command)}`}`
 
 /**
  * Formats an indented two-column list, with labels on the left and their texts on the right. If a label has several

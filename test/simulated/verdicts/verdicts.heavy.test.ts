@@ -24,7 +24,7 @@ describe.each([
     const verdict = out.slice(out.search(/^(?:note:|warning:|hint:|PASS|FAIL|UNKNOWN)/m))
     await expect(verdict).toMatchFileSnapshot(join(place, name.replace(/yaml$/, 'txt')))
     expect(code).toBe(exitCode)
-    const printed = /see the repeat: npx fourtwelve (.*)/.exec(out)?.[1]
+    const printed = /see what fails: npx fourtwelve (.*)/.exec(out)?.[1]
     if (printed !== undefined) expect((await command(printed.split(' '), { files })).code).toBe(exitCode)
   })
 })

@@ -8,7 +8,7 @@ import { describeCause, findCause } from './causes.ts'
 import { describeMissed, listDecisiveJobs, listHarm, listMissed } from './harm.ts'
 import { listChanceLimits, listJobLimits } from './thresholds/job-limits.ts'
 import type { LongerRun, MeasuredRun } from './run-report.ts'
-import { describeUnluckyPass, listUnluckyFindings } from './unlucky-findings.ts'
+import { describeUnluckyPass, listUnluckyFindings, nameFirstRun } from './unlucky-findings.ts'
 
 /** Lists the harm of a simulated run, and what its repeats have found or left open. */
 export const listSimulatedHarm = (report: MeasuredRun): readonly Finding[] => [
@@ -24,15 +24,16 @@ function judgeLongerRun(report: MeasuredRun, longer: LongerRun): readonly Findin
   const { duration, outcome, harm } = longer
   const { scenario, evaluation } = report
   const time = formatDuration(duration)
+  const first = nameFirstRun(report.figures)
   if (harm !== null) {
-    const start = listMissed(report).length === 0 ? 'This run was lucky.' : 'This run was too short to judge.'
+    const start = `${first} was ${listMissed(report).length === 0 ? 'lucky' : 'too short to judge'}.`
     const text = [`${start} In a ${nameLongerRun(longer)}, ${harm.text}.`, ...describeCause(harm.cause)].join(' ')
     return listFindings('harm-in-repeat', harm.severity, text)
   }
   const limits = listChanceLimits(scenario).map(({ text }) => text)
   const missed = evaluation.thresholds.filter(({ text, holds }) => !holds && limits.includes(text))
   const byChance =
-    missed.length === 0 ? null : `This run missed ${describeMissed(scenario, missed)} at the few lags that it saw.`
+    missed.length === 0 ? null : `${first} missed ${describeMissed(scenario, missed)} at the few lags that it saw.`
   if (outcome === 'ran') return listFindings('missed-by-chance', 'note', byChance)
   const subject = joinWords(listJobLimits(scenario).map(({ text }) => text)) || 'the jobs'
   const isLimited = scenario.clients.some(({ flowsMax, arrival }) => flowsMax !== null || arrival.kind === 'once')
@@ -41,8 +42,8 @@ function judgeLongerRun(report: MeasuredRun, longer: LongerRun): readonly Findin
       ? `let the file's tokens and leases last ${time}. In so long a run, jobs now fail even without lag or faults.`
       : `let jobs run for longer${isLimited ? ', at a rate and without flows_max' : ''}: --set duration=${time}`
   const open =
-    (report.unlucky?.doubts.length ?? 0) > 0 ? 'show how many jobs are unlucky' : 'cover the stated lags and faults'
-  const text = `${byChance ?? `This run was too short to ${open}.`} To judge ${subject}, ${advice}`
+    (report.unlucky?.doubts.length ?? 0) > 0 ? 'show how often jobs are harmed' : 'cover the stated lags and faults'
+  const text = `${byChance ?? `${first} was too short to ${open}.`} To judge ${subject}, ${advice}`
   return listFindings('not-tested', 'inconclusive', text)
 }
 

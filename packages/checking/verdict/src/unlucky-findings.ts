@@ -16,13 +16,19 @@ export const UNLUCKY_RUNS = 'unlucky runs'
 
 const TOO_LONG = 'The unlucky runs of this file would take too long. Give it fewer jobs or steps, or earlier faults.'
 
+/** If the printed figures come from a longer run, a reader would take "this run" for that one. */
+export const nameFirstRun = (figures: MeasuredRun['figures']): string =>
+  figures?.longer == null ? 'This run' : 'The first run'
+
 export function listUnluckyFindings({
   scenario,
   unlucky,
-}: Pick<MeasuredRun, 'scenario' | 'unlucky'>): readonly Finding[] {
+  figures,
+}: Pick<MeasuredRun, 'scenario' | 'unlucky' | 'figures'>): readonly Finding[] {
   if (unlucky === undefined) return []
   const { harm, isComplete, idleFaults, excused, unsupported } = unlucky
-  if (harm !== null) return listFindings('harm-in-repeat', harm.severity, describeHarm(harm))
+  if (harm !== null)
+    return listFindings('harm-in-repeat', harm.severity, `${nameFirstRun(figures)} was lucky. ${describeHarm(harm)}`)
   const idle = listPlannedFaults(scenario).flatMap(({ fault }, position) =>
     idleFaults.flatMap(({ at, reason }) =>
       at === position
@@ -45,7 +51,7 @@ function describeHarm({ text, conditions, rarity, job, missed, cause }: UnluckyH
   const isHarmed = job !== null && job.outcome !== 'right'
   const unnamed = missed.map((one) => one.text).filter((threshold) => !text.includes(threshold))
   return [
-    `This run was lucky. In an unlucky run${having}, ${text}.`,
+    `In an unlucky run${having}, ${text}.`,
     ...(rarity === null ? [] : [rarity]),
     ...describeCause(isHarmed && job.outcome !== 'failed' ? 'stale' : cause),
     ...(unnamed.length > 0 ? [`The file expects ${joinWords(unnamed)}.`] : []),

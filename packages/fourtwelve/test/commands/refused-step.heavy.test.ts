@@ -9,7 +9,7 @@ simulateInThisThread()
 test.each([
   ['compare --only active-only --runs 1', 2, 'Step 1 of the file failed'],
   ['sweep --only active-only --over lag=1ms,2ms', 2, 'Step 1 of the file failed'],
-  ['fuzz --mitigation active-only --seeds 1..2', 1, 'The finding breaks step 1'],
+  ['fuzz --mitigation active-only --seeds 1..2', 1, 'That run breaks step 1'],
 ])('%s', async (line, exitCode, message) => {
   const text = writeLogins('duration: 1s\nsteps: [{ node: n0, put: secret/data/a, body: { color: red } }]')
   const { code, out, err } = await runOn(text, ...line.split(' '), '--jobs', '1')

@@ -46,8 +46,8 @@ export function addMergeCommand(program: Command, { io, finish }: CommandContext
     )
     .argument('<part...>', 'files from --save or --json')
     .addOption(outOption())
-    .option('--report <file>', 'write a page that shows the curves of a sweep, and works offline')
-    .option('--verbose', 'also print the figures of each point of a sweep, and its assumptions')
+    .option('--report <file>', 'write a page that shows the chart of a sweep, and works offline')
+    .option('--verbose', 'also print the figures at each value of a sweep, and its assumptions')
     .option('--strict', STRICT_HELP)
     .option('--junit <file>', 'write the result of fuzz as JUnit XML')
     .option('--json', 'print JSON')
@@ -159,21 +159,20 @@ function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
   if (parts.every(isOfOneRelease)) return
   warnOfParts(
     parts.filter((part) => isOfOtherRelease(part, part.points)),
-    'curves',
     io,
   )
 }
 
 function warnOfOlderSearches(parts: readonly Part[], current: number, io: Io): void {
   const older = parts.filter(({ version }) => version < current)
-  if (new Set(parts.map(({ version }) => version)).size > 1) warnOfParts(older, 'results', io)
+  if (new Set(parts.map(({ version }) => version)).size > 1) warnOfParts(older, io)
 }
 
-function warnOfParts(parts: readonly Part[], content: 'curves' | 'results', io: Io): void {
+function warnOfParts(parts: readonly Part[], io: Io): void {
   const names = parts.map(({ shard }) => `part ${shard?.place ?? 1}`)
   if (names.length === 0) return
   say(
     io.stderr,
-    `warning: another release began ${joinWords(names)}, so the ${content} may not be comparable. To get this release's figures, run each such part again with a new file for --save.`,
+    `warning: another release began ${joinWords(names)}, so the results may not be comparable. To get this release's figures, run each such part again with a new file for --save.`,
   )
 }

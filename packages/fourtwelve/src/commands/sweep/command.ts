@@ -74,7 +74,7 @@ export function addSweepCommand(program: Command, { io, finish }: CommandContext
   command
     .addOption(shardOption(io.env))
     .addOption(saveOption())
-    .option('--report <file>', 'write a page that shows the curves and their runs, and works offline')
+    .option('--report <file>', 'write a page that shows the chart and its runs, and works offline')
     .option('--verbose', 'also print failures, p95, load and highest rate in tables, and the assumptions')
     .option('--json', 'print JSON')
     .addOption(new Option('--csv', 'print CSV').conflicts('json'))
@@ -128,7 +128,7 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   )
   if (replacesLinks && hasKeptLinks(saved.earlier?.points ?? []))
     throw new UserError(
-      `--save ${save} has points that kept the lags of the file's links, but this sweep replaces them: name another file. \`fourtwelve merge\` still prints the finished parts`,
+      `--save ${save} has results that kept the lags of the file's links, but this sweep replaces them: name another file. \`fourtwelve merge\` still prints the finished parts`,
     )
   const subject =
     file === undefined || (saved.earlier !== null && saved.earlier.axes === undefined)
@@ -160,14 +160,14 @@ async function run(file: string | undefined, options: SweepOptions, io: Io): Pro
   const warnings = subject.check(others.flatMap(listFirstPoints), swept)
   if (isOfOtherRelease(head, saved.earlier?.points ?? []))
     io.stderr.write(
-      `${save} keeps the points that an earlier release simulated: name a new file to get today's figures\n`,
+      `${save} keeps the results that an earlier release simulated: name a new file to get today's figures\n`,
     )
   const isInThisThread = subject.isShort(mine.flatMap(({ at }) => listFirstPoints(at)))
   const pool = isInThisThread ? runInThisThread() : createWorkloadPool(jobs)
   const points: SweepPoint[] = [...(saved.earlier?.points ?? [])]
   const line = startActivity(
     io,
-    `running ${count(mine.length, 'curve')} of ${count(firstValues.length, 'point')}${isList(axis.values) ? '' : ' or more'}`,
+    `running ${count(mine.length, 'row')} of ${count(firstValues.length, 'value')}${isList(axis.values) ? '' : ' or more'}`,
   )
   let visited: Visited
   try {
@@ -237,4 +237,4 @@ function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: I
 }
 
 const progressText = (points: number, finished: number, curves: number): string =>
-  `${progressBar(finished / curves)} ${finished} of ${count(curves, 'curve')}, ${count(points, 'point')}`
+  `${progressBar(finished / curves)} ${finished} of ${count(curves, 'row')}, ${count(points, 'result')}`

@@ -40,5 +40,5 @@ it('sweep marks where a node is full, and the saved points of the older model', 
     key === 'model' || key === 'standby_busy' || key === 'max_jobs_per_second' ? undefined : value,
   )
   writeFileSync(file, JSON.stringify(older))
-  expect(await sweep()).toMatch(/^active-only +\?{60}$[^]*The load of 2 points comes from an older model/m)
+  expect(await sweep()).toMatch(/^active-only +\?{60}$[^]*The load of 2 results comes from an older model/m)
 })

@@ -76,7 +76,7 @@ test('a threshold counts if only a spike after the end of the run misses it, wha
   const text = writeFile("job_time: ['max<500ms']", `${SPIKE}\n${steps}`)
   expect(await compare(text, ...ONLY)).toContain('Recommended: active-only')
   expect(await compare(text, ...ONLY.with(1, 'new-token-forwarding'))).toContain(
-    "Misses a threshold, but the best here: new-token-forwarding (let standbys forward requests with new tokens) But The jobs still miss the file's job_time max<500ms (in a repeat of the run).",
+    "Misses a threshold, but the best here: new-token-forwarding (let standbys forward requests with new tokens) But The jobs still miss the file's job_time max<500ms (in an unlucky or a longer run).",
   )
 })
 

@@ -10,7 +10,7 @@ test('a lucky run fails in its text, JSON and JUnit, and keeps its figures', asy
   const text = writeRotation(`${LUCKY}\n${NO_WRONG_JOBS}`)
   const { code, out, files } = await runOn(text, 'run', '--junit', 'a.xml')
   expect([code, out.includes('PASS')]).toEqual([3, false])
-  expect(out).toContain('see the repeat: npx fourtwelve run a.yaml --seed 2 --unlucky 1\n')
+  expect(out).toContain('see what fails: npx fourtwelve run a.yaml --seed 2 --unlucky 1\n')
   expect(files.get('a.xml')).toMatch(/<failure [^>]*with a lag of 400ms, a job of billing.*--unlucky 1/)
   const { fingerprint, counters } = await runJson(writeRotation(LUCKY))
   expect(await runJson(text)).toMatchObject({ verdict: 'threshold-missed', fingerprint, counters })
@@ -117,7 +117,7 @@ test('a longer run judges a percentile, and its command repeats the failure', as
   const text = writeRotation(`${LUCKY}\nexpect: { thresholds: { latency: [p(99)<350ms] } }`, 'n1')
   const { code, out } = await runOn(text, 'run')
   expect([code, flatten(out)]).toEqual([3, expect.stringContaining('the jobs missed latency p(99)<350ms')])
-  expect(await repeat(text, /see the repeat: (.*)/.exec(out)[1])).toMatchObject({ thresholds: [{ holds: false }] })
+  expect(await repeat(text, /see what fails: (.*)/.exec(out)[1])).toMatchObject({ thresholds: [{ holds: false }] })
 })
 
 // The lag is above the pause for a fifth of the time, so a tenth of the writers and readers together are stale.

@@ -50,6 +50,12 @@ test.each([
   expect((await start(file, 'run', '--verbose')).out).toMatch(new RegExp(`${holds ? '✓' : '✗'} .* ${value.source}`))
 })
 
+test('the screen of a longer run keeps its results, and calls only the first run lucky', async () => {
+  const { out } = await start(FILE.replace('flow:', 'retry: { waits: [10ms, 20ms] }\n    flow:'), 'run')
+  expect(out).toMatch(/^ +figures .*\n +jobs .*\n +requests .*\n +load [^]*^FAIL +The first run was lucky/m)
+  expect(out).toMatch(/^hint: find enough retries:\n {2}npx fourtwelve sweep .{1,57}$/m)
+})
+
 test('a sweep has the share of the longer run, and says so', async () => {
   const { out, err } = await start(FILE, 'sweep', '--over', 'clients.app.flow.1.pause=50ms', '--csv', '--jobs', '1')
   const [titles, cells] = out.split('\n').map((line) => line.split(','))
@@ -83,7 +89,7 @@ test('a burst of jobs has no duration that would help its figures', async () => 
 test('the page of a sweep has its warnings, and the unlucky run that has failed a value', async () => {
   const over = ['--over', 'clients.app.flow.1.pause=50ms', '--jobs', '1', '--report', 'r.html']
   const page = (await start(FILE, 'sweep', ...over)).files.get('r.html')
-  expect(page).toContain("<p>The file's duration is too short for the figures of 1 point")
+  expect(page).toContain("<p>The file's duration is too short for the figures of 1 result")
   expect(page).toMatch(/<h1[^>]*><b class="bad">FAIL/)
   expect(page).toMatch(/"unlucky":\d+/)
 })

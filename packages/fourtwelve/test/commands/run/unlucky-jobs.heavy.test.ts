@@ -218,7 +218,7 @@ describe('a file that allows some failed jobs', () => {
     const text = write(expecting({ failed_jobs: ['rate<5%'] }), client)
     const out = await readText(text, '--seed', String((await runLucky(text)).seed))
     expect(out).toMatch(/FAIL .* run of 40s, the jobs missed failed_jobs rate<5%/)
-    const again = await repeat(text, out.match(/see the repeat: (.*?) hint/)[1])
+    const again = await repeat(text, out.match(/see what fails: (.*?) hint/)[1])
     expect(again.counters.failed_jobs / again.counters.jobs).toBeCloseTo(8 / 81, 1)
   })
 

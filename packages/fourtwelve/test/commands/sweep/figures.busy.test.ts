@@ -75,7 +75,7 @@ it('draws the costs instead of the outcomes if no job fails', async () => {
 it('claims nothing for the lags between a clean point and a harmed one', async () => {
   const { out, files } = await call('sweep s.yaml --over lag=10ms,1016ms --only none --report r.html')
   expect(out).toMatch(/^· +█$/m)
-  expect(out).toContain('An empty part of a curve was not simulated.')
+  expect(out).toContain('An empty part of a row was not simulated.')
   expect(out).toContain('lag works at 10ms. At 1.016s, a job gets a 412')
   expect(files.get('r.html')).toContain('>not simulated</text>')
 })

@@ -22,7 +22,7 @@ it('a continued part gets format 15, and only its saved point is marked', async 
   writeFileSync(file, JSON.stringify({ ...older, finished: false, points: [older.points[0]] }))
   const words = [...`${SWEEP} --shard 1/2 --save`.split(' '), file]
   const { out } = await command(words)
-  expect(out).toMatch(/^active-only +\?+!+$[^]*above 143 jobs[^]*The load of 1 point comes from an older model/m)
+  expect(out).toMatch(/^active-only +\?+!+$[^]*above 143 jobs[^]*The load of 1 result comes from an older model/m)
   const { version, points } = JSON.parse(readFileSync(file, 'utf8'))
   expect([version, points[0], points[1].rows[0].model]).toEqual([15, older.points[0], 12])
   expect((await command(words)).out).toBe(out)
@@ -31,6 +31,6 @@ it('a continued part gets format 15, and only its saved point is marked', async 
 it('merge marks only the older part, whose full node stays full', async () => {
   const files = { older: OLDER, fresh: (await command(`${SWEEP} --shard 2/2 --json`.split(' '))).out }
   const { out } = await command(['merge', 'older', 'fresh'], { files })
-  expect(out).toMatch(/^active-only +\?+!+\n\S+ +·+!+$[^]*The load of 2 points comes from an older model/m)
+  expect(out).toMatch(/^active-only +\?+!+\n\S+ +·+!+$[^]*The load of 2 results comes from an older model/m)
   expect(JSON.parse((await command(['merge', 'older', 'fresh', '--json'], { files })).out).version).toBe(15)
 })

@@ -38,7 +38,7 @@ describe('sweep', () => {
   it('does not call a curve free of harm if only its samples are', async () => {
     const { out } = await command('sweep --over lag=2s,3060ms --only read-your-writes --jobs 1'.split(' '))
     expect(out).toMatch(/^read-your-writes {2}· +x$/m)
-    expect(out.replaceAll(/\s+/g, ' ')).toContain('an unlucky job begins to be harmed between 2s and 3.06s of lag')
+    expect(out.replaceAll(/\s+/g, ' ')).toContain('an unlucky run begins to fail between 2s and 3.06s of lag')
     expect(out).not.toContain('No job failed')
   })
 

@@ -39,7 +39,7 @@ const describeMisses = ({ inRun }: ComparedMitigation, workload: Workload): stri
   joinWords(
     (inRun?.missed ?? []).map(({ text, value }) =>
       value === null
-        ? `${text} (in a repeat of the run)`
+        ? `${text} (in an unlucky or a longer run)`
         : `${text} (got ${formatCondition(workload, { text, value })})`,
     ),
   )

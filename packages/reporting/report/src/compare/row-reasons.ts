@@ -20,7 +20,7 @@ import type { ComparisonReport } from './comparison-report.ts'
 
 /** `reason` stands alone below the table, and `condition` says within a sentence when a job can fail. */
 const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly condition: string }>> = {
-  timing: { reason: 'an unlucky job can fail or read a stale value', condition: 'with unlucky timing' },
+  timing: { reason: 'with bad luck, a job can fail or read a stale value', condition: 'with unlucky timing' },
   'step-down': { reason: 'open connections stay on a former active node', condition: 'after a step-down' },
   'first-login': {
     reason: "a standby can lack what a user's first login stores",
@@ -41,7 +41,7 @@ const WEAKNESSES: Readonly<Record<Weakness, { readonly reason: string; readonly 
     condition: 'if it lasts until the next one starts',
   },
   run: {
-    reason: 'a job fails or reads a stale value in `run --mitigation`, or in its repeats',
+    reason: 'a job fails or reads a stale value in `run --mitigation`',
     condition: 'in `run --mitigation`',
   },
   'write-peak': {

@@ -83,7 +83,7 @@ function addVerdictCase(suite: Suite): Suite {
 
 /**
  * Returns the JUnit outcome of a check. A check that does not hold fails only if the result has a finding with `code`.
- * Otherwise it is skipped, as when the run was too short to judge it.
+ * Any other check that does not hold is skipped, for example if the run was too short to judge that check.
  */
 export const findOutcome = (holds: boolean, code: string, { findings }: Result): Case['outcome'] =>
   holds ? 'passed' : findings.some((finding) => finding.code === code) ? 'failed' : 'skipped'
@@ -155,7 +155,8 @@ export function createConditionCase(
   const named = { name: `${kind} ${text}`, seconds: 0 }
   if (unchecked !== undefined)
     return { ...named, outcome: 'skipped', message: `not checked, because ${UNCHECKED_REASONS[unchecked]}` }
-  // Only the verdict says what another run than the first has had.
+  // If an unlucky or a longer run has decided the condition, the message is the verdict, which names that run's lag
+  // and faults.
   return run === undefined
     ? { ...named, outcome: findOutcome(holds, CONDITION_CODES[kind], result), message: `measured ${value}` }
     : { ...named, outcome: findOutcome(holds, 'harm-in-repeat', result), message: explainVerdict(result) }

@@ -23,7 +23,8 @@ const hasPlainSteps = ({ scenario, run }: RunReport): boolean =>
 
 export function describePass(report: RunReport): string {
   const expectations = countExpectations(report)
-  // A run can pass with an unmet expectation, if it is live, and the simulation of the same scenario has met it.
+  // A live run can pass although it has missed an expectation, if a simulation of its scenario has met that
+  // expectation.
   const missed = listConditions(report).filter(({ holds }) => !holds).length
   const met =
     expectations === 0

@@ -2,6 +2,7 @@
 
 import { parseMitigation } from '@fourtwelve/comparison'
 import { hasOwnPolicy, getWrittenName, RETRIES_MAX } from '@fourtwelve/scenario'
+import type { Hint } from '@fourtwelve/text'
 import { findDecisiveCause, type RunReport } from '@fourtwelve/verdict'
 import { sweepCommand, type ReproOptions } from '../repro-command.ts'
 
@@ -9,7 +10,7 @@ import { sweepCommand, type ReproOptions } from '../repro-command.ts'
  * Returns a hint with a `sweep` command if the run has failed because a client ran out of retries. Otherwise returns an
  * empty list.
  */
-export function suggestRetries(report: RunReport, flags: Omit<ReproOptions, 'seed'>): readonly string[] {
+export function suggestRetries(report: RunReport, flags: Omit<ReproOptions, 'seed'>): readonly Hint[] {
   const cause = findDecisiveCause(report)
   const client = report.scenario.clients.find(({ name }) => name === cause?.client)
   if (cause?.kind !== 'retries-ended' || client === undefined || replacesRetries(flags.mitigation)) return []
@@ -17,7 +18,8 @@ export function suggestRetries(report: RunReport, flags: Omit<ReproOptions, 'see
   // A request with its own `retry` or `mitigation` ignores its client's `retry`.
   if (client.flow.some(hasOwnPolicy)) return []
   const path = `clients.${getWrittenName(client)}.retry.max`
-  return [`find enough retries: ${sweepCommand({ ...flags, seed: report.seed }, path, `0..${RETRIES_MAX}`)}`]
+  const command = sweepCommand({ ...flags, seed: report.seed }, path, `0..${RETRIES_MAX}`)
+  return [{ purpose: 'find enough retries', command }]
 }
 
 /** Returns whether a mitigation overrides the file's retries. `sweep` would then refuse to vary their number. */

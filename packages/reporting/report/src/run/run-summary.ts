@@ -62,7 +62,10 @@ export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: 
   ].join(', ')
 }
 
-/** Summarizes the results of the clients' jobs, the effects of the faults and the load, in at most `room` lines. */
+/** The rows with these labels only describe the file's setup. */
+const SETUP_LABELS = new Set(['client', 'retries', 'times'])
+
+/** Summarizes the results of the clients' jobs, the effects of the faults and the load. It aims at `room` lines. */
 export function summarizeClients(first: RunReport, room: number, style: TextStyle): Section {
   const report = selectFigures(first)
   const source = describeFigures(report)
@@ -72,8 +75,14 @@ export function summarizeClients(first: RunReport, room: number, style: TextStyl
   const lastRows = [...(faults.length === 0 ? [] : [['faults', faults.join('; ')] as const]), ...listLoadRows(report)]
   const [only] = clients
   if (only === undefined) return []
-  if (clients.length === 1)
-    return formatLabeled([...sourceRows, ...describeClient(report, only, style), ...lastRows], style).slice(0, room)
+  if (clients.length === 1) {
+    const rows = [...sourceRows, ...describeClient(report, only, style), ...lastRows]
+    const lines = formatLabeled(rows, style)
+    if (lines.length <= room || report.figures?.longer == null) return lines.slice(0, room)
+    // The verdict may not state the results of a longer run, so they stay even if they exceed the screen.
+    const results = rows.filter(([label]) => !SETUP_LABELS.has(label))
+    return formatLabeled(results, style)
+  }
   const read = createCountReader(report)
   const focus = clients.findIndex(({ name }) => read('wrong_jobs', name) > 0)
   const format = (shown: typeof clients): Section => [

@@ -14,6 +14,7 @@ import {
   textWidth,
   truncate,
   wrapText,
+  type Hint,
   type Section,
   type TextStyle,
 } from '@fourtwelve/text'
@@ -161,7 +162,7 @@ function formatJob(report: RunReport, { wrongJobs = [] }: RunTextOptions, room: 
 const formatViolations = ({ evaluation }: RunReport, style: TextStyle): Section =>
   evaluation.invariants.flatMap((result) => (result.verdict === 'violated' ? violationLines(result, style) : []))
 
-function listHints(report: RunReport, { source, mitigation, isVerbose = false }: RunTextOptions): readonly string[] {
+function listHints(report: RunReport, { source, mitigation, isVerbose = false }: RunTextOptions): readonly Hint[] {
   const { scenario, run, result } = report
   if (result.verdict === 'pass') return []
   const counts = run.measurements.counts()
@@ -175,7 +176,7 @@ function listHints(report: RunReport, { source, mitigation, isVerbose = false }:
     result.verdict !== 'fail'
   return [
     ...(isVerbose ? [] : listRejectionHints(report)),
-    ...(repeat === null ? [] : [`see the repeat: ${repeat}`]),
+    ...(repeat === null ? [] : [`see what fails: ${repeat}`]),
     ...(needsFix && source !== undefined ? suggestRetries(report, { ...source, mitigation }) : []),
     ...(needsFix && source !== undefined && (hasCause || counts.wrong_jobs === 0)
       ? [`find a fix: ${compareCommand(source)}`]

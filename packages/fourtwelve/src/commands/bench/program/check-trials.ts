@@ -69,9 +69,9 @@ export function describePass(all: readonly Grades[]): string {
   const trials = all.flatMap((grades) => grades.trials.slice(1))
   const passed = [...new Set(trials.flatMap(({ name, result }) => (result === 'pass' ? name : [])))]
   if (passed.length > 0)
-    return `No job of a marked row failed, and the command passes the ${passed.length === 1 ? 'trial' : 'trials'} ${joinWords(passed)}.`
+    return `No job failed in a row with ✓, and the command passes the ${passed.length === 1 ? 'trial' : 'trials'} ${joinWords(passed)}.`
   const reasons = [...new Set(trials.map(({ reason }) => reason))]
-  return ['No job of a marked row failed.', ...(reasons.length === 0 ? [] : ['No trial applies.']), ...reasons].join(
+  return ['No job failed in a row with ✓.', ...(reasons.length === 0 ? [] : ['No trial applies.']), ...reasons].join(
     ' ',
   )
 }
