@@ -1,4 +1,4 @@
-/** Runs the benchmarks that other tests would disturb. The parts that install the package run in scripts.alone.test.ts. */
+/** Runs the benchmarks that other tests would disturb. The scripts of `bench/` run in scripts.alone.test.ts. */
 
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
