@@ -149,6 +149,7 @@ const RELEASE_OF_FORMAT: Readonly<Record<number, string>> = {
   11: '1.10.0',
   12: '1.11.0',
   13: '2.0.0',
+  14: '2.1.0',
 }
 
 function warnOfOtherReleases(parts: readonly SweepPart[], io: Io): void {
