@@ -29,6 +29,7 @@ const RELEASES: readonly [string, string[]][] = [
   ['87daef7', []],
   ['cf9b166', []],
   ['8aad922', []],
+  ['0705eb9', []],
 ]
 
 test.each(sampleRows(RELEASES.length, RELEASES))(
