@@ -34,9 +34,9 @@ export function declareLeftOut(suite: LeftOut, rows: readonly unknown[]): void {
 
 /** Returns every `nth` row. The commit decides which row is the first, unless a seed is given. */
 export function takeSample<Row>(nth: number, rows: readonly Row[], others: LeftOut, seed?: number): readonly Row[] {
-  const choice = seed?.toString(16) ?? (rowChoice ??= readRowChoice())
+  const choice = (rowChoice ??= readRowChoice())
   if (choice === ALL_ROWS) return rows
-  const first = Number.parseInt(choice, 16) % Math.min(nth, rows.length)
+  const first = (seed ?? Number.parseInt(choice, 16)) % Math.min(nth, rows.length)
   // A search prints its own command, with the seed.
   if (seed === undefined)
     beforeEach(({ task, onTestFailed }) =>

@@ -11,7 +11,7 @@ export type Status = 'pass' | 'fail' | 'unknown'
 /** A group of output lines that belong together. Sections are printed with a blank line between them. */
 export type Section = readonly string[]
 
-/** A command that is too long to share a line with its purpose gets a line of its own. */
+/** A hint is one line of text, or a purpose with its command on the next line. */
 export type Hint = string | { readonly purpose: string; readonly command: string }
 
 export interface Screen {

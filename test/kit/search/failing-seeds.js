@@ -17,4 +17,4 @@ export const storeFailingSeed = (failing) =>
 
 /** @type {(failing: FailingSeed) => string} */
 export const formatRepeatCommand = ({ file, test, seed, factor }) =>
-  `FOURTWELVE_SEED=${seed} FOURTWELVE_RUNS=${factor} npx vitest run ${file} -t ${shellQuote(toNamePattern([test]))}`
+  `FOURTWELVE_SEED=${seed} FOURTWELVE_RUNS=${factor} FOURTWELVE_ROWS=all npx vitest run ${file} -t ${shellQuote(toNamePattern([test]))}`

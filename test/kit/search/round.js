@@ -13,7 +13,8 @@ const MESSAGE_LENGTH_MAX = 4_000
 
 /**
  * @typedef {{ file: string, seed: number, factor: number, tests?: readonly string[] | undefined }} Round
- * The `factor` multiplies the number of runs. Without `tests`, the whole file runs.
+ * The `factor` multiplies the number of runs. Without `tests`, the whole file runs. A test in `tests` runs even if it
+ * is not in the sample of its table.
  * @typedef {object} Outcome
  * @property {number} seconds
  * @property {number} passed The number of tests that have passed.
@@ -48,7 +49,7 @@ export async function runRound({ file, seed, factor, tests }, signal) {
   writeFileSync(list, '')
   const own = { FOURTWELVE_SEED: String(seed), FOURTWELVE_RUNS: String(factor), FOURTWELVE_SEARCH_LIST: list }
   // The temporary files of a round that is killed are removed with its folder.
-  const env = { ...process.env, ...own, TMPDIR: folder }
+  const env = { ...process.env, ...own, TMPDIR: folder, ...(tests !== undefined && { FOURTWELVE_ROWS: 'all' }) }
   const selection = tests === undefined ? [file] : [file, '-t', toNamePattern(tests)]
   const words = [VITEST, 'run', ...selection, '--reporter=dot', '--reporter=json', `--outputFile.json=${results}`]
   const start = performance.now()

@@ -50,7 +50,7 @@ function judgeLongerRun(report: MeasuredRun, longer: LongerRun): readonly Findin
 /** Returns sentences about the repeats that have confirmed a pass. */
 export function describeRepeats({ scenario, unlucky, longer }: MeasuredRun): readonly string[] {
   const hasCounts = listJobLimits(scenario).some(({ aggregate }) => aggregate.kind === 'count')
-  const how = hasCounts ? ', with its counts scaled to the length of this run' : ''
+  const how = hasCounts ? ", with its counts scaled to the file's duration" : ''
   return [
     ...(unlucky === undefined ? [] : describeUnluckyPass(scenario, unlucky)),
     ...(longer === undefined ? [] : [`A ${nameLongerRun(longer)} met the expectations${how}.`]),

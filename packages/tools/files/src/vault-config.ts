@@ -210,7 +210,7 @@ export function readVaultConfig(
     }
   }
   const settings = read.flatMap((one) => one.settings)
-  const hasNoStandbys = storage !== null && allowsNoStandbys(storage, settings)
+  const hasNoStandbys = storage !== null && !isStorageGuessed && allowsNoStandbys(storage, settings)
   const isShared =
     storage !== null && storage !== 'raft' && isKnownStorage(storage) && !hasNoStandbys && !isStorageGuessed
   const isSharedStorageReplaced = isShared && (dialect === 'openbao' || storage !== 'consul')

@@ -172,3 +172,9 @@ test('an ha_storage block gives standbys to a storage without high availability'
   expect(warnings.join(' ')).not.toContain('no standbys')
   expect(parse(text).server).toMatchObject(ON_CONSUL)
 })
+
+test('a storage that is only the default of a variable is not said to lack standbys', async () => {
+  const config = JSON.stringify('listener "tcp" {}\nstorage "${STORAGE:-s3}" {}')
+  const { warnings } = await importText(`kind: ConfigMap\napiVersion: v1\ndata:\n  vault.hcl: ${config}\n`)
+  expect(warnings).toContainEqual(expect.stringContaining('The files do not settle that the storage is s3'))
+})

@@ -225,7 +225,7 @@ const POINTS_MAX = 50_000
 
 function checkLength(points: number, { jobs, save }: SweepOptions, { stderr }: Io): void {
   if (points <= QUICK_POINTS_MAX) return
-  const size = `this sweep has at least ${count(points, 'point')}`
+  const size = `this sweep has at least ${count(points, 'combination')}`
   if (points > POINTS_MAX)
     throw new UserError(
       `${size}, but the limit is ${POINTS_MAX}: use fewer values or --only, or split it with --shard and --save`,

@@ -1,6 +1,6 @@
 /**
  * Fits the output of `run` into one terminal screen. The heading, warnings and verdict are never shortened, and the
- * tables share the remaining lines. Only steps may need more than the screen.
+ * tables share the remaining lines. Only steps and the results of a longer run may need more than the screen.
  */
 
 import { sumBy } from '@fourtwelve/protocol'

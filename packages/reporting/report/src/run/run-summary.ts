@@ -65,7 +65,10 @@ export function describeRun({ scenario, seed, runtime }: RunReport, mitigation: 
 /** The rows with these labels only describe the file's setup. */
 const SETUP_LABELS = new Set(['client', 'retries', 'times'])
 
-/** Summarizes the results of the clients' jobs, the effects of the faults and the load. It aims at `room` lines. */
+/**
+ * Summarizes the results of the clients' jobs, the effects of the faults and the load. Only the results of a longer run
+ * may take more than `room` lines.
+ */
 export function summarizeClients(first: RunReport, room: number, style: TextStyle): Section {
   const report = selectFigures(first)
   const source = describeFigures(report)

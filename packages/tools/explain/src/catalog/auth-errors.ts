@@ -241,7 +241,8 @@ export const AUTH_ERRORS: readonly KnownError[] = [
     title: 'Access denied to Vault Secrets at',
     // Jenkins's Vault plugin has used the second wording since November 2023.
     pattern: /Access denied to Vault (?:Secrets at\b|path ')/,
-    meaning: "Jenkins's Vault plugin prints this for any 403, and drops the response's body. A 403 has these causes:",
+    meaning:
+      "Jenkins's Vault plugin prints this if a read gets a 403, and drops the response's body. A 403 has these causes:",
     causes: [
       ...CAUSES_OF_DENIAL,
       'A proxy in front of Vault has refused the request. Repeat the request with curl to see the body.',
