@@ -469,7 +469,7 @@ describe.skipIf(!hasBrowser())('the page', () => {
       const { files } = await command(argv, { files: { [OWN]: OWN_SCENARIO + second } })
       writeFileSync(join(folder, 'rates.html'), files.get(REPORT) ?? '')
       const { page } = await open('rates', '#run=the file as it is&point=5')
-      expect(await page.locator('.top h1').innerText()).toContain('30 jobs')
+      expect(await page.locator('.jobs').innerText()).toContain('30 jobs')
     })
 
     it('opens a row of a comparison at its lag, and continues to compare afterwards', async () => {
@@ -489,11 +489,11 @@ describe.skipIf(!hasBrowser())('the page', () => {
   it('runs a scenario again in its report, with another lag and with each answer', async () => {
     const { page } = await open('workload')
     const result = page.locator('.what-if tr')
-    await result.filter({ hasText: /^Retry as the Go client/, hasNotText: 'calculating' }).waitFor()
+    await result.filter({ hasText: /^Retry 412 and 5xx like the Go client/, hasNotText: 'calculating' }).waitFor()
     expect(await result.filter({ hasText: 'As it ran' }).innerText()).toContain('failed after')
     expect(await result.filter({ hasText: /^Forward new tokens/ }).innerText()).toContain('new-token-forwarding')
     expect(await result.filter({ hasText: 'Do nothing' }).count()).toBe(0)
-    expect(await result.filter({ hasText: /^Retry as the Go client/ }).innerText()).toContain('done in')
+    expect(await result.filter({ hasText: /^Retry 412 and 5xx like the Go client/ }).innerText()).toContain('done in')
 
     const failed = page.locator('.jobs .job.bad')
     const before = await failed.count()
