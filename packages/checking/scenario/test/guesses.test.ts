@@ -38,7 +38,22 @@ const GUESSES: readonly [string, (text: string) => string, readonly [string, str
     ],
   ],
   ['arrival', writeClient, [['arrival: { burst: 150, at: 1s }', 'arrival: once, sessions: 150']]],
-  ['rate', (keys) => writeClient(`arrival: { ${keys} }`), [['rate: 600/m', 'rate: 600/min']]],
+  [
+    'rate',
+    (keys) => writeClient(`arrival: { ${keys} }`),
+    [
+      ['rate: 600/m', 'rate: 600/min'],
+      ['every: 250ms', 'rate: 4/s'],
+    ],
+  ],
+  [
+    'burst',
+    (keys) => writeClient(`arrival: once, ${keys}`),
+    [
+      ['jobs: 30', 'sessions: 30'],
+      ['client: python', 'client: hvac'],
+    ],
+  ],
   [
     'link',
     (keys) => writeLoad(`faults: [{ at: 1s, do: hold, ${keys} }]`),
@@ -50,6 +65,8 @@ const GUESSES: readonly [string, (text: string) => string, readonly [string, str
     writeStep,
     [
       ['method: POST, path: /v1/a', 'post: a'],
+      ['request: GET /v1/a', 'get: a'],
+      ['logout: self', 'post: auth/token/revoke-self'],
       ['sleep: 1s', 'wait: 1s'],
       ['wait: { for: 1s }', 'wait: 1s'],
       ['wait_for: n1', 'wait_until: applied, node: n1'],
@@ -95,6 +112,7 @@ const GUESSES: readonly [string, (text: string) => string, readonly [string, str
     [
       ['rate: 20', 'arrival: { rate: 20/s }'],
       ['every: 2s', 'arrival: { rate: 30/min }'],
+      ['arrival: poisson, rate: 5/s', 'arrival: { rate: 5/s, executor: poisson }'],
       ['count: 50', 'arrival: once, sessions: 50'],
       ['arrival: { rate: 5/s, count: 10 }', 'arrival: { rate: 5/s }, flows_max: 10'],
     ],
@@ -134,6 +152,18 @@ describe.each(GUESSES)('in a %s', (_, writeFile, rows) => {
     expect(problemLines(writeFile(guess))).toEqual([expect.stringContaining(`write \`${right}\``)])
     expect(problemLines(writeFile(right))).toEqual([])
   })
+})
+
+test.each([
+  ['begin the `flow` with `{ login: ci }`', writeClient('arrival: once, role: ci')],
+  ['`expect: { thresholds: { job_time: [max<2s] } }`', writeClient('arrival: once, timeout: 2s')],
+  ['put `- ` before the first key of the client', 'duration: 9s\nclients: { name: c, arrival: once, flow: [get: a] }'],
+  ['add `node: standby`', writeStep('wait_until: applied')],
+  ['remove the `- ` before it', writeStep('expect: 412')],
+  ['write `repeat: 2`, and put `steps` beside it', writeStep('loop: { times: 2, steps: [get: a] }')],
+  ['put `{ login: ci }` before this request', writeStep('get: a, role: ci')],
+])('a guess that needs more than a new key gets the advice: %s', (advice, text) => {
+  expect(problemLines(text)).toEqual([expect.stringContaining(advice)])
 })
 
 test('the problems behind a guess are reported in the same round, at their own lines', () => {
