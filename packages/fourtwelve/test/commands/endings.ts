@@ -157,7 +157,8 @@ export const ROWS: readonly Row[] = [
     command: 'sweep $LENGTH --only none --over lag=1ms,2ms --jobs 1 --save out/a.json --report out/a.html',
     length: ['short.yaml', 'long.yaml'],
     files: ['a.html', 'a.json'],
-    code: 0,
+    // The jobs miss their own writes even at these lags.
+    code: 3,
     untilBusy: listens,
   },
   { command: 'fuzz --for 10m --jobs 1 --out out', untilBusy: listens },
