@@ -4,7 +4,7 @@ import { startCluster } from 'fourtwelve'
 import { readFileSync } from 'node:fs'
 import type { Locator, Page } from 'playwright-core'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { leaveToLong, sampleRows } from '../../kit/long-tests.ts'
+import { leaveRowsToLong, leaveToLong, sampleRows } from '../../kit/long-tests.ts'
 import { command } from '../../../packages/fourtwelve/test/memory-io.ts'
 import { hasBrowser } from './browser.ts'
 import { REPORT, saveViews, settled } from './saved-views.ts'
@@ -153,14 +153,16 @@ describe.skipIf(!hasBrowser())('a page', () => {
     await page.getByRole('img', { name: /^Job 47 with 250 ms/ }).waitFor()
   })
 
-  it.each(
-    sampleRows(4, [
+  it.each([
+    ...sampleRows(2, [
       [[], '#lag=3.5s&with=retry', 'go'],
       [['--dialect', 'openbao'], '#dialect=openbao&lag=1.5s&with=wait', 'await-state+longer-wait'],
+    ]),
+    ...leaveRowsToLong([
       [['--platform', 'kubernetes'], '', 'none'],
       [[FILE_WITH_LINKS], '', 'none'],
     ]),
-  )('of playground %j%s prints a command that gives its counts', async (flags, hash, mitigation) => {
+  ])('of playground %j%s prints a command that gives its counts', async (flags, hash, mitigation) => {
     await save('own', 'playground', ...flags, '--out', REPORT)
     const { page } = await open('own', hash, CLIPBOARD)
     await page.locator('.identity', { hasNotText: '…' }).waitFor()

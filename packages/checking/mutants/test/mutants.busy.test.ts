@@ -8,7 +8,7 @@ import type { FuzzTask, SeedRun } from '@fourtwelve/fuzzer'
 import { ALL_MUTANTS } from '@fourtwelve/mutants'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { sampleRows } from '../../../../test/kit/long-tests.ts'
+import { leaveToLong, sampleRows } from '../../../../test/kit/long-tests.ts'
 import { FIRST_SEED, runs } from '../../../../test/kit/random-runs.ts'
 import { extendTimeout } from '../../../../test/kit/timeouts.ts'
 import { runFuzzThread } from '../../../fourtwelve/dist/fuzzing/threads.js'
@@ -54,17 +54,19 @@ it.each(sampleRows(ONE_OF_EACH_PACKAGE.length, ONE_OF_EACH_PACKAGE))(
   },
 )
 
-it(
-  'no other invariant catches the mutant of majority-progress',
-  { timeout: extendTimeout(SEEDS * SEED_MS_MAX) },
-  async () => {
-    const mutant = 'election-needs-all-nodes'
-    const violated = new Set<string>()
-    const task = { mutant, liveness: true, endsAt: 'none', first: 1, step: 1, count: 10 } as const
-    const onRun = ({ totals }: SeedRun): void => totals.violated.forEach((name) => violated.add(name))
-    await runFuzzThread({ ...task, milliseconds: null, shrinks: false }, onRun)
-    expect([...violated]).toEqual(['majority-progress'])
-  },
+leaveToLong(() =>
+  it(
+    'no other invariant catches the mutant of majority-progress',
+    { timeout: extendTimeout(SEEDS * SEED_MS_MAX) },
+    async () => {
+      const mutant = 'election-needs-all-nodes'
+      const violated = new Set<string>()
+      const task = { mutant, liveness: true, endsAt: 'none', first: 1, step: 1, count: 10 } as const
+      const onRun = ({ totals }: SeedRun): void => totals.violated.forEach((name) => violated.add(name))
+      await runFuzzThread({ ...task, milliseconds: null, shrinks: false }, onRun)
+      expect([...violated]).toEqual(['majority-progress'])
+    },
+  ),
 )
 
 it('every invariant catches a mutant', () => {

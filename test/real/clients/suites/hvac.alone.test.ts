@@ -8,6 +8,7 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { fileURLToPath } from 'node:url'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { leaveToLong } from '../../../kit/long-tests.ts'
 import { WAIT_TIMEOUT_MS } from '../../../kit/timeouts.ts'
 import { HVAC, versionOf, whyNot } from '../clients.ts'
 import { shouldSkip } from '../../../kit/skip.ts'
@@ -44,27 +45,30 @@ const run = async (file: string, ...args: readonly string[]): Promise<void> => {
   await promisify(execFile)(file, args, { cwd: WORK, env, timeout: WAIT_TIMEOUT_MS, maxBuffer: 64 * 1024 * 1024 })
 }
 
-describe.skipIf(isSkipped)(`hvac ${version}`, () => {
-  beforeAll(async () => {
-    rmSync(WORK, { recursive: true, force: true })
-    mkdirSync(`${WORK}bin`, { recursive: true })
-    symlinkSync(`${HERE}vault.js`, `${WORK}bin/vault`)
-    await run('python3', '-m', 'venv', 'python')
-    await run('python/bin/pip', 'install', '--quiet', '--requirement', `${HERE}requirements.txt`)
-    await run('python/bin/pip', 'download', '--quiet', '--no-deps', '--no-binary', ':all:', `hvac==${version}`)
-    await run('tar', 'xzf', `hvac-${version}.tar.gz`, '--strip-components', '1')
-    mkdirSync(`${WORK}tests/config_files/generated`, { recursive: true })
-  })
+// The suite's server listens on port 8200.
+leaveToLong(() =>
+  describe.skipIf(isSkipped)(`hvac ${version}`, () => {
+    beforeAll(async () => {
+      rmSync(WORK, { recursive: true, force: true })
+      mkdirSync(`${WORK}bin`, { recursive: true })
+      symlinkSync(`${HERE}vault.js`, `${WORK}bin/vault`)
+      await run('python3', '-m', 'venv', 'python')
+      await run('python/bin/pip', 'install', '--quiet', '--requirement', `${HERE}requirements.txt`)
+      await run('python/bin/pip', 'download', '--quiet', '--no-deps', '--no-binary', ':all:', `hvac==${version}`)
+      await run('tar', 'xzf', `hvac-${version}.tar.gz`, '--strip-components', '1')
+      mkdirSync(`${WORK}tests/config_files/generated`, { recursive: true })
+    })
 
-  test('passes its own tests, but for engines that are not simulated', async () => {
-    const tests = await runSuite()
-    const unexpected = tests.filter(
-      ({ name, failure }) => failure !== null && !NOT_SIMULATED.test(failure) && !OWN_FAILURES.has(name),
-    )
-    expect(unexpected).toEqual([])
-    expect(tests.filter(({ failure }) => failure === null).length).toBeGreaterThan(297)
-  })
-})
+    test('passes its own tests, but for engines that are not simulated', async () => {
+      const tests = await runSuite()
+      const unexpected = tests.filter(
+        ({ name, failure }) => failure !== null && !NOT_SIMULATED.test(failure) && !OWN_FAILURES.has(name),
+      )
+      expect(unexpected).toEqual([])
+      expect(tests.filter(({ failure }) => failure === null).length).toBeGreaterThan(297)
+    })
+  }),
+)
 
 /** pytest exits with an error if a test fails, so only its report counts. */
 async function runSuite(): Promise<readonly SuiteTest[]> {

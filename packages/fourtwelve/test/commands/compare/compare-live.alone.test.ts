@@ -2,6 +2,7 @@
 
 import type { ComparisonJson, ComparisonRow } from '@fourtwelve/report'
 import { expect, test } from 'vitest'
+import { leaveToLong } from '../../../../../test/kit/long-tests.ts'
 import { command } from '../../memory-io.ts'
 
 const rows = async (...argv: readonly string[]): Promise<readonly ComparisonRow[]> => {
@@ -24,20 +25,22 @@ const FIGURES: readonly Figure[] = [
   ({ old_value_interval: interval }) => interval,
 ]
 
-test('compare --live ranks mitigations as the simulation does', async () => {
-  const live = await rows('--live')
-  const simulated = await rows('--only', live.map(({ mitigation }) => mitigation).join(','))
-  const inSimulation = new Map(simulated.map((row) => [row.mitigation, row]))
-  for (const figure of FIGURES) {
-    for (const row of live) {
-      const expected = inSimulation.get(row.mitigation)
-      if (expected === undefined) throw new Error(`${row.mitigation} was not simulated`)
-      const [[low, high], [expectedLow, expectedHigh]] = [figure(row), figure(expected)]
-      expect(
-        low <= expectedHigh && expectedLow <= high,
-        `${row.mitigation}: ${low}..${high}, ${expectedLow}..${expectedHigh}`,
-      ).toBe(true)
+leaveToLong(() =>
+  test('compare --live ranks mitigations as the simulation does', async () => {
+    const live = await rows('--live')
+    const simulated = await rows('--only', live.map(({ mitigation }) => mitigation).join(','))
+    const inSimulation = new Map(simulated.map((row) => [row.mitigation, row]))
+    for (const figure of FIGURES) {
+      for (const row of live) {
+        const expected = inSimulation.get(row.mitigation)
+        if (expected === undefined) throw new Error(`${row.mitigation} was not simulated`)
+        const [[low, high], [expectedLow, expectedHigh]] = [figure(row), figure(expected)]
+        expect(
+          low <= expectedHigh && expectedLow <= high,
+          `${row.mitigation}: ${low}..${high}, ${expectedLow}..${expectedHigh}`,
+        ).toBe(true)
+      }
     }
-  }
-  expect(live.at(-1)?.mitigation).toBe('none')
-})
+    expect(live.at(-1)?.mitigation).toBe('none')
+  }),
+)
