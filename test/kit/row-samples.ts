@@ -29,7 +29,7 @@ function readRowChoice(): string {
 
 /** Declares a skipped test for each row, in the suite with the given name. */
 export function declareLeftOut(suite: LeftOut, rows: readonly unknown[]): void {
-  if (rows.length > 0) describe.skip(suite, () => rows.forEach((_, at) => test(`row ${at + 1} of a table`, () => {})))
+  if (rows.length > 0) describe.skip(suite, () => rows.forEach(() => test('a row of a table', () => {})))
 }
 
 /** Returns every `nth` row. The commit decides which row is the first, unless a seed is given. */

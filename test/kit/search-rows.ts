@@ -9,7 +9,7 @@ export function searchRows<Row>(nth: number, rows: readonly Row[]): readonly Row
   return takeSample(nth, rows, 'left to search', IS_SEARCH ? FIRST_SEED : undefined)
 }
 
-/** Works like `searchRows` in `test:long` and in a search, but returns no rows in CI. */
+/** Returns the sample of `searchRows` in `test:long` and in a search, and no rows in CI. */
 export function searchLongRows<Row>(nth: number, rows: readonly Row[]): readonly Row[] {
   if (IS_LONG || IS_SEARCH) return searchRows(nth, rows)
   declareLeftOut('left to search', rows)

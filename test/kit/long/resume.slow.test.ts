@@ -38,6 +38,8 @@ test('only a file whose tests have all passed is left out, until the sources cha
   const files = Object.keys(tests)
   expect(spawnSync(process.execPath, [VITEST, 'run'], { cwd }).status).toBe(1)
   expect(listFilesLeft(files, cwd)).toEqual(files.slice(1))
+  const typo = spawnSync(process.execPath, [VITEST, 'run', '--passWithNoTests', 'pases'], { cwd, encoding: 'utf8' })
+  expect([typo.status, typo.stderr]).toEqual([1, expect.stringContaining('No file of test:long has "pases"')])
 
   for (const name of ['new.js', 'fails.test.js']) {
     writeFileSync(join(cwd, name), 'changed')

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
-import { dirname, join, relative, sep } from 'node:path'
+import { dirname, join, normalize, relative, sep } from 'node:path'
 import type { Reporter, TestModule, Vitest } from 'vitest/node'
 import { ROOT } from '../../../packages/fourtwelve/clone/sources.js'
 import type { LeftOut } from '../row-samples.ts'
@@ -41,13 +41,25 @@ export function listFilesLeft(files: readonly string[] = listLongFiles(), root: 
 export class PassRecorder implements Reporter {
   private root = ''
   private record = ''
+  private vitest: Vitest | null = null
 
   onInit(vitest: Vitest): void {
+    this.vitest = vitest
     this.root = vitest.config.root
     this.record = locateRecord(this.root)
     mkdirSync(dirname(this.record), { recursive: true })
     if (existsSync(this.record))
       vitest.logger.log(`Resuming. To repeat the files that have passed, delete ${relative(this.root, this.record)}`)
+  }
+
+  /** A call without any file left passes, so a name that selects no file must be refused. */
+  onTestRunStart(left: readonly unknown[]): void {
+    for (const name of this.vitest?.filenamePattern ?? [])
+      if (!listLongFiles().some((file) => join(this.root, file).includes(normalize(name))))
+        throw new Error(
+          `No file of test:long has "${name}" in its path. To run all rows of another file, use FOURTWELVE_LONG=1 FOURTWELVE_ROWS=all npx vitest run ${name}`,
+        )
+    if (left.length === 0) this.vitest?.logger.log('All selected files have already passed.')
   }
 
   onTestModuleEnd(file: TestModule): void {

@@ -37,7 +37,7 @@ const searches = await search(files, {
   signal: stop.signal,
   onRound({ file, seed, factor }, { seconds, failures, broken }) {
     const outcome = failures.length > 0 || broken !== null ? 'FAIL' : 'ok  '
-    console.log(`${outcome} ${seconds.toFixed(0).padStart(3)} s  seed ${seed}  ${factor}x  ${file}`)
+    console.log(`${outcome} ${seconds.toFixed(0).padStart(3)} s  seed ${seed}  ${factor}x the runs  ${file}`)
     if (broken !== null) console.log(`\n${broken}\n`)
     for (const { test, message } of failures) {
       const failing = { file, test, seed, factor }

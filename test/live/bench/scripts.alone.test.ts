@@ -1,4 +1,4 @@
-/** The benchmark runs, in small. It checks its own work, such as the number of tokens after a restart. */
+/** Runs the scripts of `bench/` with small inputs. They check their own work, such as the tokens after a restart. */
 
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'

@@ -157,11 +157,11 @@ describe.skipIf(!hasBrowser())('a page', () => {
     ...sampleRows(2, [
       [[], '#lag=3.5s&with=retry', 'go'],
       [['--dialect', 'openbao'], '#dialect=openbao&lag=1.5s&with=wait', 'await-state+longer-wait'],
-    ]),
+    ] as const),
     ...leaveRowsToLong([
       [['--platform', 'kubernetes'], '', 'none'],
       [[FILE_WITH_LINKS], '', 'none'],
-    ]),
+    ] as const),
   ])('of playground %j%s prints a command that gives its counts', async (flags, hash, mitigation) => {
     await save('own', 'playground', ...flags, '--out', REPORT)
     const { page } = await open('own', hash, CLIPBOARD)
