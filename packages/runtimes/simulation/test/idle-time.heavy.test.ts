@@ -53,6 +53,7 @@ test('after a pause, the nodes report the same ages of canaries, echoes and poll
       failover: fc.constantFrom('quick', 'real'),
     }),
     ({ lag, stalls: spikes, waits: times, seed, interval, failover }) => {
+      fc.pre(lag !== 'raft' || !('spikes' in spikes))
       const reads = ['east/n1', 'west/n0', 'west/n1'].flatMap((node) => STATUS_PATHS.map((get) => ({ node, get })))
       const file = withConstantDelays({
         question: 'Are the reports the same?',

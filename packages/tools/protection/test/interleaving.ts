@@ -49,8 +49,10 @@ export async function checkInterleaving(existing, steps) {
     for (const [index, file] of FILES.entries()) {
       if (read(file) === before[index]) continue
       expect(writtenByRuns).toContain(file)
-      if (file === TOKEN_FILE) expect(before[index]).not.toMatch(/^user/)
-      if (before[index] !== null) replacedTexts.push(before[index])
+      if (file === TOKEN_FILE) expect(before[index] ?? '').not.toMatch(/^user/)
+      // A token of the temporary cluster is worthless afterwards, so it needs no copy.
+      const isWorthless = file === TOKEN_FILE && /^(?:first|second)/.test(before[index])
+      if (before[index] !== null && !isWorthless) replacedTexts.push(before[index])
     }
   }
 
