@@ -3,7 +3,7 @@
  * parser. The parser rejects more, because it also checks references between values.
  */
 
-import type { JsonObject, JsonValue } from '@fourtwelve/protocol'
+import { getOrCreate, type JsonObject, type JsonValue } from '@fourtwelve/protocol'
 import { z } from 'zod'
 import { oneCluster } from '@fourtwelve/runtime-contract'
 import { nodesIn } from './context.ts'
@@ -21,17 +21,20 @@ export function scenarioJsonSchema(): JsonObject {
     traces: () => ({ error: 'a JSON Schema reads no files' }),
   })
   const title = { title: 'fourtwelve scenario', description: 'A scenario of a Vault cluster with lagging standbys.' }
-  return { ...jsonSchemaOf(schema), ...title }
+  return { ...jsonSchemaOf(schema, new Map()), ...title }
 }
 
-function jsonSchemaOf(schema: z.ZodType): JsonObject {
+/** `converted` has the members of unions that are already converted, because many keys share the same member. */
+function jsonSchemaOf(schema: z.ZodType, converted: Map<z.ZodType, JsonObject>): JsonObject {
+  const convert = (kind: z.ZodType): JsonObject =>
+    getOrCreate(converted, kind, () => withoutDialect(jsonSchemaOf(kind, converted)))
   const made = z.toJSONSchema(schema, {
     io: 'input',
     target: 'draft-7',
     unrepresentable: 'any',
     override: ({ zodSchema, jsonSchema }) => {
       const kinds = unionMembers(zodSchema)
-      if (kinds !== null) jsonSchema.anyOf = kinds.map((kind) => withoutDialect(jsonSchemaOf(kind)))
+      if (kinds !== null) jsonSchema.anyOf = kinds.map(convert)
     },
   })
   const plain: JsonValue = JSON.parse(JSON.stringify(made))
