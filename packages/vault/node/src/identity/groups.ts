@@ -108,14 +108,14 @@ export function readGroup(context: RequestContext, group: Group | undefined): Ou
 /** Creates a group, or changes the one with this id or name. */
 function write(context: RequestContext): Outcome {
   const given = fieldsOf(context.data, FIELDS)
-  const { id = '', name = '' } = given
-  const withId = id === '' ? undefined : groupWithId(context, id)
-  if (given.id !== undefined && withId === undefined)
+  const { name = '' } = given
+  // If the path has the name of the group, Vault ignores an id in the body.
+  const id = context.params['name'] === undefined ? given.id : undefined
+  const withId = id === undefined ? undefined : groupWithId(context, id)
+  if (id !== undefined && withId === undefined)
     return errorOutcome(400, id === '' ? 'empty group ID' : 'invalid group ID')
-  if (given.id === undefined && given.name === '') return errorOutcome(400, 'empty group name')
+  if (id === undefined && given.name === '') return errorOutcome(400, 'empty group name')
   const withName = name === '' ? undefined : groupNamed(context, name)
-  if (withId !== undefined && withName !== undefined && withId.id !== withName.id)
-    return errorOutcome(400, 'group name is already in use')
   const existing = withId ?? withName
   if (given.policies?.includes('root') === true) return errorOutcome(400, 'policies cannot contain root')
   const before = existing ?? createGroup(context, given.type === 'external' ? 'external' : 'internal')
@@ -123,6 +123,7 @@ function write(context: RequestContext): Outcome {
   const { member_entity_ids: entities, member_group_ids: groups } = given
   if (existing !== undefined && type !== existing.type) return errorOutcome(400, 'group type cannot be changed')
   if (type !== before.type) return errorOutcome(400, `invalid group type "${type}"`)
+  if (withName !== undefined && withName.id !== before.id) return errorOutcome(400, 'group name is already in use')
   if (type === 'external' && entities !== undefined)
     return errorOutcome(400, "member entities can't be set manually for external groups")
   if (type === 'external' && groups !== undefined)
@@ -137,7 +138,7 @@ function write(context: RequestContext): Outcome {
   }
   const error = memberError(context, group)
   if (error !== null) return error
-  for (const id of changedMembers(before, group)) touch(context, id)
+  for (const member of changedMembers(before, group)) touch(context, member)
   storeGroup(context, group)
   return existing === undefined ? { kind: 'data', data: { id: group.id, name: group.name } } : { kind: 'done' }
 }

@@ -264,3 +264,23 @@ describe('groups', () => {
     expect(node.ask('GET', 'secret/data/other', undefined, token).status).toBe(403)
   })
 })
+
+describe('a write of a group', () => {
+  it('ignores an id in the body if the path has the name', () => {
+    const team = create('identity/group', { name: 'team' })
+    for (const [name, id] of Object.entries({ empty: '', unknown: 'none', other: team })) {
+      const created = create(`identity/group/name/${name}`, { id })
+      expect(dataOf(node.ask('GET', `identity/group/id/${created}`))).toMatchObject({ name })
+    }
+    expect(dataOf(node.ask('GET', `identity/group/id/${team}`))).toMatchObject({ name: 'team' })
+  })
+
+  it('checks the policies and the type before the new name', () => {
+    const path = `identity/group/id/${create('identity/group', { name: 'team' })}`
+    create('identity/group', { name: 'staff' })
+    const rename = (more: JsonObject): VaultReply => node.ask('POST', path, { name: 'staff', ...more })
+    expect(rename({ policies: ['root'] })).toMatchObject(refusal('policies cannot contain root'))
+    expect(rename({ type: 'external' })).toMatchObject(refusal('group type cannot be changed'))
+    expect(rename({})).toMatchObject(refusal('group name is already in use'))
+  })
+})
