@@ -55,6 +55,11 @@ export const shownLockout = ({ lockout }: Mount): JsonObject =>
         user_lockout_threshold: lockout.threshold,
       }
 
+const describeConfig = (mount: Mount, defaultTtl: number, maxTtl: number): JsonObject => ({
+  ...shownConfig(mount, defaultTtl, maxTtl),
+  ...(mount.lockout === undefined ? {} : { user_lockout_config: shownLockout(mount) }),
+})
+
 /** A mount's entry in `sys/mounts` and `sys/auth`. Lease TTLs of 0 are the system's. */
 export function mountInfo(node: NodeState, mount: Mount): JsonObject {
   const engine = node.catalog.secret.find(({ type }) => type === mount.type)
@@ -63,10 +68,7 @@ export function mountInfo(node: NodeState, mount: Mount): JsonObject {
   const settings = mount.config ?? {}
   return {
     accessor: mount.accessor,
-    config: {
-      ...shownConfig(mount, mount.defaultLeaseTtl, mount.maxLeaseTtl),
-      ...(mount.lockout === undefined ? {} : { user_lockout_config: shownLockout(mount) }),
-    },
+    config: describeConfig(mount, mount.defaultLeaseTtl, mount.maxLeaseTtl),
     ...(isInCatalog ? { deprecation_status: 'supported' } : {}),
     description: mount.description,
     external_entropy_access: settings['external_entropy_access'] ?? false,
@@ -84,7 +86,7 @@ export function mountInfo(node: NodeState, mount: Mount): JsonObject {
 /** Below `sys/internal/ui`, a lease TTL of 0 is replaced by the system's. */
 function describeForUi(node: NodeState, mount: Mount): JsonObject {
   const { defaultTtl, maxTtl } = limitsOf(node.config, mount)
-  return { ...mountInfo(node, mount), config: shownConfig(mount, defaultTtl, maxTtl) }
+  return { ...mountInfo(node, mount), config: describeConfig(mount, defaultTtl, maxTtl) }
 }
 
 export const tableInfo = (

@@ -23,6 +23,15 @@ describe('sys/internal/ui/mounts', () => {
     expect(node.ask('GET', 'sys/internal/ui/mounts/deep/kv').body?.['data']).toMatchObject({ path: 'deep/kv/' })
   })
 
+  it('shows the lockout of a mount after it is tuned', () => {
+    const tuned = oneNode()
+    tuned.ask('POST', 'sys/auth/users', { type: 'userpass' })
+    tuned.ask('POST', 'sys/auth/users/tune', { user_lockout_config: { lockout_threshold: '3' } })
+    const mount = { config: { user_lockout_config: { user_lockout_threshold: 3 } } }
+    expect(tuned.ask('GET', 'sys/internal/ui/mounts').body).toMatchObject({ data: { auth: { 'users/': mount } } })
+    expect(tuned.ask('GET', 'sys/internal/ui/mounts/auth/users').body).toMatchObject({ data: mount })
+  })
+
   it.each([
     ['secret/x', 'path "secret/data/app" { capabilities = ["read"] }', 200],
     ['secret/x', 'path "secret/data/app/*" { capabilities = ["list"] }', 200],
