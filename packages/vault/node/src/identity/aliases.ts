@@ -15,6 +15,7 @@ import {
   entitiesIn,
   findEntityId,
   aliasInfo,
+  nullIfEmpty,
   type Alias,
   type Entity,
   type LoginAlias,
@@ -109,7 +110,7 @@ function write(context: RequestContext): Outcome {
     return errorOutcome(403, 'matching mount is in a different namespace than request')
   const existing = withId ?? aliasLike(context, wanted)
   // As in Vault 1.19.0, only a request that names the alias by its id keeps the custom metadata that it leaves out.
-  const customMetadata = given.custom_metadata ?? (withId === undefined ? {} : withId.alias.customMetadata)
+  const customMetadata = given.custom_metadata ?? (withId === undefined ? {} : nullIfEmpty(withId.alias.customMetadata))
   return existing === undefined
     ? create(context, wanted, canonicalId, customMetadata)
     : update(context, existing, wanted, canonicalId, customMetadata)
@@ -148,7 +149,8 @@ function update(
 ): Outcome {
   const moves = canonicalId !== '' && canonicalId !== entity.id
   const isRenamed = wanted.name !== alias.name || wanted.mountAccessor !== alias.mountAccessor
-  if (!moves && !isRenamed && isEqualJson(customMetadata ?? {}, alias.customMetadata ?? {})) return { kind: 'done' }
+  const isEdited = isRenamed || !isEqualJson(customMetadata ?? {}, alias.customMetadata ?? {})
+  if (!moves && !isEdited) return { kind: 'done' }
   if (!moves && wanted.mountAccessor !== alias.mountAccessor && isOnMount(entity, wanted.mountAccessor)) {
     const why = "the entity already has an alias for the given 'mount_accessor' "
     return errorOutcome(400, `Alias cannot be updated as ${why}`)
@@ -159,7 +161,9 @@ function update(
   if (target === undefined) return errorOutcome(400, "given 'canonical_id' is not associated with an entity")
   if (moves && isOnMount(target, wanted.mountAccessor))
     return errorOutcome(400, 'Alias cannot be updated as the given entity already has an alias for this mount ')
-  const after: Alias = { ...alias, ...wanted, customMetadata, lastUpdateTime: context.turn.now }
+  // An alias that only moves keeps the metadata of Vault's clone, in which an empty map is null.
+  const metadata = isEdited ? customMetadata : nullIfEmpty(alias.customMetadata)
+  const after: Alias = { ...alias, ...wanted, customMetadata: metadata, lastUpdateTime: context.turn.now }
   return store(context, target, after, removalOf(entity, alias))
 }
 
@@ -168,11 +172,12 @@ function update(
  * entry.
  */
 function store(context: RequestContext, entity: Entity, alias: Alias, removed: readonly Change[]): Outcome {
-  const others = entity.aliases.filter(({ id }) => id !== alias.id)
+  const copy = copyEntity(entity)
+  const others = copy.aliases.filter(({ id }) => id !== alias.id)
   const stored: StoredAlias = { id: alias.id, entityId: entity.id }
   putAll(context, [
     ...removed,
-    [entityKey(entity.id), { ...entity, aliases: [...others, alias], lastUpdateTime: context.turn.now }],
+    [entityKey(entity.id), { ...copy, aliases: [...others, alias], lastUpdateTime: context.turn.now }],
     [aliasKey(alias.mountAccessor, alias.name), stored],
   ])
   return { kind: 'data', data: { canonical_id: entity.id, id: alias.id } }

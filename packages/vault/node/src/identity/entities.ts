@@ -212,7 +212,7 @@ function merge(context: RequestContext): Outcome {
   )
   if (aliases === null) return clashOutcome(context.turn.node, to, from)
   const mergedEntityIds = [...to.mergedEntityIds, ...from.flatMap(({ id, mergedEntityIds: ids }) => [id, ...ids])]
-  const merged: Entity = { ...to, aliases, mergedEntityIds, lastUpdateTime: context.turn.now }
+  const merged = copyEntity({ ...to, aliases, mergedEntityIds, lastUpdateTime: context.turn.now })
   const into: MergedEntity = { entityId: to.id }
   putAll(context, [
     ...replaceMembers(context, from, [to.id]),

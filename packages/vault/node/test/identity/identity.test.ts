@@ -284,3 +284,34 @@ describe('a write of a group', () => {
     expect(rename({})).toMatchObject(refusal('group name is already in use'))
   })
 })
+
+describe('empty metadata', () => {
+  const createAlias = (more: JsonObject = {}): string =>
+    create('identity/entity-alias', { name: 'ann', mount_accessor: accessor, ...more })
+  const readEntity = (id: string): JsonObject => dataOf(node.ask('GET', `identity/entity/id/${id}`))
+
+  it.each<[string, JsonObject, boolean, JsonObject | null]>([
+    ['is null after a move', {}, true, null],
+    ['is null after a move that sends it', { custom_metadata: {} }, true, null],
+    ['is null after a rename', { name: 'bob' }, false, null],
+    ['stays empty after a rename that sends it', { name: 'bob', custom_metadata: {} }, false, {}],
+  ])('of an alias %s', (_, body, moves, expected) => {
+    const path = `identity/entity-alias/id/${createAlias()}`
+    node.ask('POST', path, { ...body, ...(moves && { canonical_id: create('identity/entity') }) })
+    expect(dataOf(node.ask('GET', path))['custom_metadata']).toEqual(expected)
+  })
+
+  it('of an entity is null after the entity gets an alias', () => {
+    const id = create('identity/entity', { metadata: {} })
+    expect(readEntity(id)['metadata']).toEqual({})
+    createAlias({ canonical_id: id })
+    expect(readEntity(id)['metadata']).toBeNull()
+  })
+
+  it('is null after a merge', () => {
+    const [to, from] = [create('identity/entity', { metadata: {} }), create('identity/entity')]
+    createAlias({ canonical_id: from })
+    node.ask('POST', 'identity/entity/merge', { to_entity_id: to, from_entity_ids: [from] })
+    expect(readEntity(to)).toMatchObject({ metadata: null, aliases: [{ custom_metadata: null }] })
+  })
+})
