@@ -48,6 +48,8 @@ export interface Surroundings {
 /** These list what all sequences have made, by random ids. Only the ids that this sequence saved are compared. */
 const LISTS_ALL = /^(?:auth\/token\/accessors|identity\/[\w-]+\/(?:id|name))\/?(?:\?|$)/
 const UNSAVED = /^<|^entity_<|^group_</
+/** Matches a normalized id. The id of a token's lease has an `h` before its hash. */
+const RANDOM_ID = /^(?:[<$]|h<hex64>)/
 const IDENTITY_TOKEN = /^(eyJ[\w-]+)\.(eyJ[\w-]+)\.[\w-]+$/
 
 export function normalize(value: JsonValue, around: Surroundings): JsonValue {
@@ -75,7 +77,7 @@ export function normalize(value: JsonValue, around: Surroundings): JsonValue {
       .filter((item) => (typeof item === 'string' ? !isForeign(item) : !isOfDefaultKey(item)))
       .map((item) => visit(item, at))
     // Random ids are in a random order.
-    const areIds = items.every((item): item is string => typeof item === 'string' && (listsAll || /^[<$]/.test(item)))
+    const areIds = items.every((item): item is string => typeof item === 'string' && (listsAll || RANDOM_ID.test(item)))
     if (areIds) return items.toSorted()
     // So are published keys.
     return at === '.keys' ? items.toSorted((a, b) => algorithmOf(a).localeCompare(algorithmOf(b))) : items

@@ -6,7 +6,15 @@ import { normalize, runName } from './normalize.ts'
 import { findRow } from './listed/row.ts'
 import type { Referee } from './referees.ts'
 import { resetServer } from './resets.ts'
-import { fillRequest, textAt, type Saved, type Sequence, type Step, type StepRequest } from './sequence.ts'
+import {
+  fillRequest,
+  isFirstOfSeveral,
+  textAt,
+  type Saved,
+  type Sequence,
+  type Step,
+  type StepRequest,
+} from './sequence.ts'
 import type { Answer, Server } from './server.ts'
 
 export interface Servers {
@@ -86,7 +94,7 @@ async function send(step: Step, request: StepRequest, { server, saved, startedAt
   const { status, body } = await server.send(request)
   for (const [name, place] of Object.entries(step.save ?? {})) {
     const value = textAt(body, place)
-    if (value !== null) saved.set(name, value)
+    if (value !== null && !isFirstOfSeveral(body, place)) saved.set(name, value)
   }
   return { status, body: normalize(body, { request: step.request, saved, sentAt, startedAt }) }
 }

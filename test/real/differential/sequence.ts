@@ -44,6 +44,13 @@ export function textAt(body: JsonValue, place: string): string | null {
   return typeof found === 'string' && found !== '' ? found : null
 }
 
+/**
+ * Returns whether `place` is the first of several listed keys. The ids of leases are random and are listed in sorted
+ * order, so the first id can belong to a different lease on each server.
+ */
+export const isFirstOfSeveral = (body: JsonValue, place: string): boolean =>
+  place === 'data.keys.0' && textAt(body, 'data.keys.1') !== null
+
 function itemOf(inside: JsonValue | undefined, key: string): JsonValue | undefined {
   if (Array.isArray(inside)) return (inside as readonly JsonValue[])[Number(key)]
   return isJsonObject(inside) ? inside[key] : undefined

@@ -9,7 +9,7 @@ const USER = fc.constantFrom('ann', 'bob')
 const prefixOf = (user: string): string => `${MOUNT}/login/${user}`
 const login = (user: string): ReturnType<typeof step> =>
   step('POST', `${MOUNT}/login/${user}`, { password: 'pw' }, { token: null, save: { [user]: 'auth.client_token' } })
-/** The first one, if there are several. */
+/** Lists the leases of a user, and saves the first id. A comparison saves the id only if the user has one lease. */
 const list = (user: string): ReturnType<typeof step> =>
   step('LIST', `sys/leases/lookup/${prefixOf(user)}`, undefined, { save: { [`${user}Lease`]: 'data.keys.0' } })
 
