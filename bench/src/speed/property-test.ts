@@ -38,7 +38,7 @@ console.log(performance.now() - start)`
 const LONG_PROGRAM = `
 import { createRequire } from 'node:module'
 import fc from 'fast-check'
-import { LONG_LIVED, runLongLived } from './test/corpus/clients/long-lived.js'
+import { LONG_LIVED, runLongLived } from './test/live/corpus/clients/long-lived.js'
 const [, manifest, seed] = process.argv
 const { anyConditions, simulate } = createRequire(manifest)('fourtwelve')
 const property = fc.asyncProperty(anyConditions(), (conditions) => runLongLived(simulate, conditions, LONG_LIVED.correct))
