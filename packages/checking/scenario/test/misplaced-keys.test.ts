@@ -54,6 +54,8 @@ describe('a key that belongs elsewhere', () => {
   })
 
   test.each<[string, Setting[], string]>([
+    ['expect: { thresholds: {} }', [], 'unknown key "expect": only a scenario has thresholds. To limit the time'],
+    ['clients: []', [], 'unknown key "clients": only a scenario has this key'],
     ['topology: { standbys: 2 }', [], 'c.yaml:1:1: unknown key "topology": move "standbys" to the top level'],
     ['storage: consul', [], 'c.yaml:1:1: unknown key "storage": move it to `switches.storage`'],
     ['{}', [['server.switches.storage', 'consul']], 'unknown key "server": use --set switches.storage'],

@@ -115,6 +115,11 @@ expect: { thresholds: { http_412: [count==0] } }
     expect(text).toContain('FAIL  The file expects latency max<100us (got 700us).')
   })
 
+  it('says that a step has followed a redirect', () => {
+    const redirected = reply({ node: 'n1' as NodeId, attempts: 2, redirectedTo: 'n0' as NodeId })
+    expect(runText(handMadeRun({ steps: [step({ reply: redirected })] }), plain)).toContain('followed a 307 to n0')
+  })
+
   it('prints forwarding and the number of attempts', () => {
     const forwarded = reply({ node: 'n1' as NodeId, forwarded: 'new-token', attempts: 3 })
     const byRpc = reply({ node: 'n1' as NodeId, servedBy: 'n1' as NodeId, forwarded: 'rpc' })

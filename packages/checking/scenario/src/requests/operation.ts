@@ -84,6 +84,8 @@ export interface OperationEnd {
   readonly ended: Micros
   readonly attempts: number
   readonly met412: boolean
+  /** The target of the last redirect that the client has followed. */
+  readonly redirectedTo: NodeId | null
   /** The result of the last attempt, or null if the client timed out. */
   readonly last: SendResult | null
 }
@@ -131,7 +133,6 @@ export function runOperation(
   const policy = policyFor(session.policy, request)
   const isRecorded = cluster.isLean !== true
   const remembers = isRecorded && sendsAllReceived(policy, memory.states, template)
-  /** The target of the last redirect. */
   let redirectedTo: NodeId | null = null
   let redirects = 0
   let attempts = 0
@@ -145,7 +146,7 @@ export function runOperation(
   const end = (last: SendResult | null): void => {
     isOver = true
     endDeadline()
-    done({ operation, began, ended: cluster.now(), attempts, met412, last })
+    done({ operation, began, ended: cluster.now(), attempts, met412, redirectedTo, last })
   }
   const endDeadline = session.deadlines.begin(() => {
     finish?.(GIVEN_UP)

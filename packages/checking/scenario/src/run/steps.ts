@@ -79,6 +79,8 @@ export interface StepReply {
   readonly unsupported: string | null
   readonly forwarded: ForwardCause | null
   readonly attempts: number
+  /** The target of the last redirect that the step has followed. */
+  readonly redirectedTo?: NodeId
   readonly took: Micros
   readonly body: JsonObject | null
   /** `operation` is the `op` of the request's records in the history. */
@@ -246,6 +248,7 @@ function stepReply(
     required: served?.required ?? null,
     forwarded: served?.forwarded ?? null,
     attempts: end.attempts,
+    ...(end.redirectedTo !== null && { redirectedTo: end.redirectedTo }),
     took: micros(end.ended - end.began),
     body: reply?.body ?? null,
     operation: end.operation,

@@ -152,11 +152,12 @@ function rowOf(step: Folded<StepResult>, { withClient, isNarrow }: RowOptions, s
   }
 }
 
-/** Says what lag has done to the step's response, and to those of its earlier attempts. */
+/** Says what lag has done to the step's response and to those of its earlier attempts, and names a redirect. */
 function listMarks({ reply }: StepResult): readonly string[] {
   if (reply === null) return []
   const earlier = reply.staleReads - Number(reply.marks.includes('stale-read'))
   return [
+    ...(reply.redirectedTo === undefined ? [] : [`followed a 307 to ${reply.redirectedTo}`]),
     ...(reply.marks.length === 0 ? [] : [describeResponse(reply.marks, reply.servedBy ?? reply.node)]),
     ...(earlier > 0 ? [`${count(earlier, 'stale read')} in earlier attempts`] : []),
   ]
