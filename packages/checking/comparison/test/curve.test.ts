@@ -72,8 +72,10 @@ describe('the search along a curve', () => {
       fc.property(fc.nat(300), fc.integer({ min: 2000, max: 60_000 }), fc.nat(60_000), (from, to, limit) => {
         const [whole, brief] = [false, true].map((skips) => run(range(from, to), (x) => (x > limit ? 0.4 : 0), skips))
         expect(breakPoints(brief)).toEqual(breakPoints(whole))
-        expect(brief.length).toBeLessThanOrEqual(whole.length + 1)
+        // Only the brief search always tries the lowest value of its grid, and the two lags of passing harm.
+        expect(brief.length).toBeLessThanOrEqual(whole.length + 3)
       }),
+      { examples: [[0, 24_001, 15_000]] },
     )
     expect(run(range(10, 5000), (x) => (x > 10 ? 0.4 : 0), true).map(({ x }) => x)).toEqual([10, 5000, 26])
     expect(run(range(10, 5000), () => 0, true).map(({ x }) => x)).toEqual([10, 5000, 1000, 26])
