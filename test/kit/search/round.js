@@ -48,8 +48,10 @@ export async function runRound({ file, seed, factor, tests }, signal) {
   const [results, list] = [join(folder, 'results.json'), join(folder, 'random-tests')]
   writeFileSync(list, '')
   const own = { FOURTWELVE_SEED: String(seed), FOURTWELVE_RUNS: String(factor), FOURTWELVE_SEARCH_LIST: list }
+  // `.ci/run` sets this variable, with which vitest would write the round's results to the file of CI.
+  const { FOURTWELVE_TEST_RESULTS: _, ...inherited } = process.env
   // The temporary files of a round that is killed are removed with its folder.
-  const env = { ...process.env, ...own, TMPDIR: folder, ...(tests !== undefined && { FOURTWELVE_ROWS: 'all' }) }
+  const env = { ...inherited, ...own, TMPDIR: folder, ...(tests !== undefined && { FOURTWELVE_ROWS: 'all' }) }
   const selection = tests === undefined ? [file] : [file, '-t', toNamePattern(tests)]
   const words = [VITEST, 'run', ...selection, '--reporter=dot', '--reporter=json', `--outputFile.json=${results}`]
   const start = performance.now()

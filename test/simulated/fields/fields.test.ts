@@ -20,12 +20,15 @@ const OUT_OF_REACH = {
 }
 /** The default version ignores these, as the real one does. `transit.test.ts` covers the versions that do not. */
 const OF_LATER_VERSIONS = ['sign', 'verify'].map((action) => `transit/${action}/:name/:urlalgorithm? signature_context`)
+/** Vault declares this field, and ignores it if the path has the group's name. */
+const IGNORED_BY_VAULT = ['identity/group/name/:name* id']
 
 test('every declared field has an effect, or is marked as having none', { timeout: extendTimeout(120_000) }, () => {
   const known = Object.entries(OUT_OF_REACH).flatMap(([path, names]) =>
     names.split(' ').map((name) => `${path} ${name}`),
   )
-  const idle = findIdleFields(CATALOG, TOUR).filter(({ name }) => ![...known, ...OF_LATER_VERSIONS].includes(name))
+  const excused = [...known, ...OF_LATER_VERSIONS, ...IGNORED_BY_VAULT]
+  const idle = findIdleFields(CATALOG, TOUR).filter(({ name }) => !excused.includes(name))
   const advice =
     'Show the effect with a step in test/simulated/fields/tour.ts, or declare the field with `withoutEffect`'
   expect(
