@@ -72,7 +72,7 @@ describe('the search along a curve', () => {
       fc.property(fc.nat(300), fc.integer({ min: 2000, max: 60_000 }), fc.nat(60_000), (from, to, limit) => {
         const [whole, brief] = [false, true].map((skips) => run(range(from, to), (x) => (x > limit ? 0.4 : 0), skips))
         expect(breakPoints(brief)).toEqual(breakPoints(whole))
-        // Only the brief search always tries the lowest value of its grid, and the two lags of passing harm.
+        // A search that skips flat parts can add three lags: one just above `from`, one near 30 ms and one near 1 s.
         expect(brief.length).toBeLessThanOrEqual(whole.length + 3)
       }),
       { examples: [[0, 24_001, 15_000]] },

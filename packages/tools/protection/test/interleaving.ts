@@ -50,7 +50,7 @@ export async function checkInterleaving(existing, steps) {
       if (read(file) === before[index]) continue
       expect(writtenByRuns).toContain(file)
       if (file === TOKEN_FILE) expect(before[index] ?? '').not.toMatch(/^user/)
-      // A token of the temporary cluster is worthless afterwards, so it needs no copy.
+      // A token that a run has got from its test cluster is useless after that run, so it needs no backup.
       const isWorthless = file === TOKEN_FILE && /^(?:first|second)/.test(before[index])
       if (before[index] !== null && !isWorthless) replacedTexts.push(before[index])
     }

@@ -24,7 +24,7 @@ export function scenarioJsonSchema(): JsonObject {
   return { ...jsonSchemaOf(schema, new Map()), ...title }
 }
 
-/** `converted` has the members of unions that are already converted, because many keys share the same member. */
+/** Converts a zod schema to JSON Schema. `converted` caches the alternatives of unions, which many keys share. */
 function jsonSchemaOf(schema: z.ZodType, converted: Map<z.ZodType, JsonObject>): JsonObject {
   const convert = (kind: z.ZodType): JsonObject =>
     getOrCreate(converted, kind, () => withoutDialect(jsonSchemaOf(kind, converted)))

@@ -152,7 +152,7 @@ function rowOf(step: Folded<StepResult>, { withClient, isNarrow }: RowOptions, s
   }
 }
 
-/** Says what lag has done to the step's response and to those of its earlier attempts, and names a redirect. */
+/** Returns the lines below a step that name a followed redirect, and effects of lag such as a stale read. */
 function listMarks({ reply }: StepResult): readonly string[] {
   if (reply === null) return []
   const earlier = reply.staleReads - Number(reply.marks.includes('stale-read'))

@@ -161,7 +161,7 @@ function update(
   if (target === undefined) return errorOutcome(400, "given 'canonical_id' is not associated with an entity")
   if (moves && isOnMount(target, wanted.mountAccessor))
     return errorOutcome(400, 'Alias cannot be updated as the given entity already has an alias for this mount ')
-  // An alias that only moves keeps the metadata of Vault's clone, in which an empty map is null.
+  // If a request only moves an alias to another entity, Vault turns the alias's empty metadata into null.
   const metadata = isEdited ? customMetadata : nullIfEmpty(alias.customMetadata)
   const after: Alias = { ...alias, ...wanted, customMetadata: metadata, lastUpdateTime: context.turn.now }
   return store(context, target, after, removalOf(entity, alias))
