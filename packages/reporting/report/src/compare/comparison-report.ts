@@ -1,7 +1,7 @@
 /** Says what a comparison has simulated: the jobs, the lag, and every assumption that decides the result. */
 
 import { nameProgram, PROGRAMS } from '@fourtwelve/client'
-import { describeLag, statedLag, type LagModel } from '@fourtwelve/runtime-contract'
+import { describeLag, lagOfLink, statedLag, type LagModel } from '@fourtwelve/runtime-contract'
 import {
   countRunsInRound,
   findPlatform,
@@ -34,6 +34,7 @@ import {
   findVersion,
   getCores,
   hasOwnServiceTimes,
+  linksAtStart,
   nameServers,
   PARTS,
   type ClientLoad,
@@ -88,7 +89,10 @@ function describeLink(link: LinkId, { topology }: Workload): string {
   return topology.some(({ name }) => name === to) ? `the link from ${from} to ${to}` : `standby ${to}`
 }
 
-/** States the default lag and its stalls, the links whose usual lag differs, and the number of faults. */
+/**
+ * States the default lag and its stalls, the links whose usual lag differs, and the number of faults. The default is left
+ * out if no link has it, unless a fault may turn the active node into a standby with that lag.
+ */
 export function describeWholeLag(workload: Workload): string {
   const plan = getStatedLag(workload)
   const usual = describeUsualLag(plan.default)
@@ -97,9 +101,10 @@ export function describeWholeLag(workload: Workload): string {
   )
   const spikes = plan.default.kind === 'raft' ? null : plan.default.spikes
   const faults = workload.faults.length + workload.steps.filter(({ kind }) => kind === 'fault').length
+  const isUsed =
+    faults > 0 || linksAtStart(workload.topology).some((link) => describeUsualLag(lagOfLink(plan, link)) === usual)
   return [
-    usual,
-    links.length === 0 ? '' : ` (${links.join(', ')})`,
+    links.length === 0 ? usual : isUsed ? `${usual} (${links.join(', ')})` : joinWords(links),
     spikes === null ? '' : `, with a stall of ${formatDuration(spikes.add)} every ${formatDuration(spikes.every)}`,
     faults === 0 ? '' : `, with the ${count(faults, 'fault')} of the file`,
   ].join('')
@@ -212,7 +217,11 @@ export function describeShortSample({ scenario, runs }: ComparisonReport): strin
 export function summarizeJobs({ workload, scenario, runtime, results }: ComparisonReport): string {
   const dialect = dialectOf(scenario.server)
   const sizes = results.map(({ totals }) => totals.jobs)
-  const jobs = `${new Set(sizes).size > 1 ? 'At least ' : ''}${count(Math.min(...sizes), runtime === 'live' ? 'live job' : 'job')}`
+  const jobs = count(Math.min(...sizes), runtime === 'live' ? 'live job' : 'job')
+  const differ = new Set(sizes).size > 1
+  const sample = Object.hasOwn(WORKLOADS, workload)
+    ? jobText(workload, differ ? `At least ${jobs}` : jobs)
+    : `Each row has ${differ ? 'at least ' : ''}${jobs} like those in ${workload}.`
   const facts = [
     `Lag ${describeWholeLag(scenario)}`,
     count(
@@ -222,7 +231,7 @@ export function summarizeJobs({ workload, scenario, runtime, results }: Comparis
     ...(findVersion(scenario) === null && dialect.name === 'vault' ? [] : [nameServers(scenario)]),
     describeClients(scenario.clients, dialect),
   ]
-  return `${jobText(workload, jobs)} ${facts.join(', ')}.`
+  return `${sample} ${facts.join(', ')}.`
 }
 
 /**
