@@ -43,15 +43,15 @@ export async function checkInterleaving(existing, steps) {
   const replacedTexts = []
 
   /** Runs an action of the protection, and checks the files that it changes. */
-  function watch(action) {
+  function watch(action, isBetweenTrials = false) {
     const before = FILES.map(read)
     action()
     for (const [index, file] of FILES.entries()) {
       if (read(file) === before[index]) continue
       expect(writtenByRuns).toContain(file)
       if (file === TOKEN_FILE) expect(before[index] ?? '').not.toMatch(/^user/)
-      // A token that a run has got from its test cluster is useless after that run, so it needs no backup.
-      const isWorthless = file === TOKEN_FILE && /^(?:first|second)/.test(before[index])
+      // The reset between two trials removes a token of a temporary cluster without a copy.
+      const isWorthless = isBetweenTrials && file === TOKEN_FILE && /^(?:first|second)/.test(before[index])
       if (before[index] !== null && !isWorthless) replacedTexts.push(before[index])
     }
   }
@@ -87,7 +87,7 @@ export async function checkInterleaving(existing, steps) {
         else if (!(await apply(run.protection, file, text, wasWritten))) run.isRefused = true
         if (!run.isRefused) writtenByRuns.add(file)
       }
-      if (does === 'next-trial') watch(() => (run.reset ??= run.protection.endSetup())())
+      if (does === 'next-trial') watch(() => (run.reset ??= run.protection.endSetup())(), true)
       // A refusal ends a run of `grade`.
       if (does === 'end' || run.isRefused) {
         watch(run.protection.end)

@@ -229,10 +229,10 @@ function end(group: NodeGroup): void {
     group.heal(0, standby)
   }
   group.catchUp()
-  // On Consul, a request whose question to a peer was lost waits for half an election timeout, which never passes
-  // here. That wait also ends when the standby's links break.
+  // On Consul, a request whose question to a peer was lost waits for half an election timeout, which is longer
+  // than this test runs. That wait also ends when the standby's links break.
   for (let standby = 1; standby < size; standby++) {
-    if (group.node(standby).waiting.reads.size === 0) continue
+    if ([...group.node(standby).waiting.reads.values()].every(({ asked }) => asked.length === 0)) continue
     const peers = [...group.ids.keys()].filter((peer) => peer !== standby)
     for (const peer of peers) group.cut(peer, standby)
     for (const peer of peers) group.heal(peer, standby)
