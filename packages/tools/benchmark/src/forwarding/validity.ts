@@ -4,9 +4,7 @@ import { OVERLOAD_WARNING, STALL_WARNING } from '../measuring/overload.ts'
 import { FAILOVER_WARNING } from './failovers.ts'
 import type { Forwarding, LiveFigures, LoadRow } from './result.ts'
 
-const TAIL_WARNING = 'A p99 is invalid, and counts may be off: the machine delayed some jobs.'
-
-type Marked = Partial<LiveFigures & LoadRow>
+type Marked = Partial<LiveFigures & LoadRow> & { readonly isP95Disturbed?: boolean }
 
 /** Returns why a table is not valid, or nothing. A failover is named first, because it also delays requests. */
 export function warnOfInvalid(rows: readonly Marked[]): readonly string[] {
@@ -18,8 +16,15 @@ export function warnOfInvalid(rows: readonly Marked[]): readonly string[] {
 /** A p99 that falls on a failed job is `never`, however busy the machine was. */
 const hasInvalidP99 = (row: Marked): boolean => row.isP99Disturbed === true && row.p99Ms !== null
 
-export const warnOfTail = (rows: readonly Marked[]): readonly string[] =>
-  rows.some(hasInvalidP99) && warnOfInvalid(rows).length === 0 ? [TAIL_WARNING] : []
+/** A p95 can be invalid beside a valid p99, if the machine has delayed some jobs but not the slowest one. */
+export function warnOfTail(rows: readonly Marked[]): readonly string[] {
+  const invalid = [
+    ...(rows.some((row) => row.isP95Disturbed) ? ['p95'] : []),
+    ...(rows.some(hasInvalidP99) ? ['p99'] : []),
+  ]
+  if (invalid.length === 0 || warnOfInvalid(rows).length > 0) return []
+  return [`A ${invalid.join(' or ')} is invalid, and counts may be off: the machine delayed some jobs.`]
+}
 
 /** Returns why the measured figures are not valid, or undefined if at least the medians are. */
 export const explainInvalid = ({ firstRead, oneRequest = [], tokenTypes = [] }: Forwarding): string | undefined =>

@@ -32,7 +32,7 @@ export const isStall = (silenceMs: number): boolean => silenceMs > SILENCE_MS_MA
 export const STALL_WARNING: string = `A server sent no response for over ${SILENCE_MS_MAX / 1000} s, so the figures are not valid. Measure on a quiet machine.`
 
 export const OVERLOAD_WARNING: string =
-  'This machine did not keep up with the jobs, so the figures are not valid. Measure on a quiet machine, or lower the rate.'
+  'This machine did not keep up with the jobs, so the figures are not valid. Measure on a quiet machine, or lower the rate, as with bench --rate.'
 
 export interface Span {
   readonly fromMs: number
