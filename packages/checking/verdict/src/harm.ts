@@ -56,10 +56,17 @@ export function listDecisiveJobs(report: MeasuredRun): readonly JobGroup[] {
 
 /** Returns a finding if a step has failed. Steps from the index `end` onward are ignored. */
 export function listStepFailures(steps: MeasuredRun['run']['steps'], end: number = steps.length): readonly Finding[] {
-  const failed = steps.slice(0, end).filter(({ verdict }) => verdict === 'fail').length
+  const failures = steps.slice(0, end).filter(({ verdict }) => verdict === 'fail')
+  if (failures.length === 0) return []
+  const unsent = failures.filter(({ lacksValue }) => lacksValue).length
   // Waits and faults count only if they have failed.
   const judged = steps.filter(({ verdict, reply }) => verdict === 'fail' || reply !== null).length
-  return listFindings('step-failed', 'fail', failed === 0 ? null : `${countOutOf(failed, judged, 'step')} failed.`)
+  const failed = failures.length - unsent
+  const text =
+    failed === 0
+      ? `${countOutOf(unsent, judged, 'step')} could not be sent.`
+      : `${countOutOf(failed, judged, 'step')} failed${unsent === 0 ? '' : `, and ${unsent} could not be sent`}.`
+  return listFindings('step-failed', 'fail', text)
 }
 
 /** Lists the harm of the first run, apart from the missed thresholds in `excused`. */

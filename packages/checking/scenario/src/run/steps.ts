@@ -58,6 +58,8 @@ export interface StepResult {
   readonly failures: readonly string[]
   /** `cause` says why the step got an error that it did not expect, if that is known. */
   readonly cause?: string | null
+  /** `lacksValue` is true if the request was not sent, because no earlier step has saved a value that it needs. */
+  readonly lacksValue?: boolean
   /** `missedLimit` is set if a live step took longer than its `within`, which does not change its verdict. */
   readonly missedLimit?: MissedLimit | null
 }
@@ -183,7 +185,7 @@ export function runSteps(
     const action = `${template.method} ${template.path}`
     const unsaved = unsavedNames(template, saved)
     if (unsaved.length > 0) {
-      return end(action, failed(`not sent: no earlier step has saved ${unsaved.join(', ')}`))
+      return end(action, { ...failed(`not sent: no earlier step has saved ${unsaved.join(', ')}`), lacksValue: true })
     }
     const first = nodeOfRole(step.node, cluster.state())
     if (first === null) return end(action, noNode(step.node))

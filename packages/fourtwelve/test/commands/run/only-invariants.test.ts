@@ -28,6 +28,17 @@ test('a pass cites no unlucky runs, because they check no invariants', async () 
   expect([withKey.code, flatten(withKey.out)]).toEqual([0, expect.not.stringMatching(/unlucky/)])
 })
 
+test.each([
+  [UNSENT, 'FAIL 1 of 2 steps failed, and 1 could not be sent.'],
+  [
+    'steps: [{ kill: n1 }, { node: n1, get: sys/auth, save: { t: data.token }, expect: 0 }, { node: n0, get: sys/auth, token: t }]',
+    'FAIL 1 of 2 steps could not be sent.',
+  ],
+])('without the key, %s ends with "%s"', async (text, verdict) => {
+  const { code, out } = await runOn(text, 'run')
+  expect([code, flatten(out)]).toEqual([1, expect.stringContaining(verdict)])
+})
+
 test('a step that was not sent says so', async () => {
   const { out } = await runOn(`${UNSENT}\n${KEY}`, 'run')
   expect(flatten(out)).toContain('not sent: no earlier step has saved t')
