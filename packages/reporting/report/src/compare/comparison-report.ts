@@ -90,8 +90,8 @@ function describeLink(link: LinkId, { topology }: Workload): string {
 }
 
 /**
- * States the default lag and its stalls, the links whose usual lag differs, and the number of faults. The default is left
- * out if no link has it, unless a fault may turn the active node into a standby with that lag.
+ * States the default lag and its stalls, the links whose usual lag differs, and the number of faults. The default is
+ * left out if no link has it, unless a fault may turn the active node into a standby with that lag.
  */
 export function describeWholeLag(workload: Workload): string {
   const plan = getStatedLag(workload)
