@@ -1,8 +1,8 @@
-/** The first lines of `compare` say which jobs it has simulated, and at which lag. */
+/** The first lines of `compare` say which lag it has simulated. */
 
 import { expect, test } from 'vitest'
 import { jobs, load } from '../../../checking/comparison/test/run-comparison.ts'
-import { describeWholeLag, summarizeJobs } from '../dist/compare/comparison-report.js'
+import { describeWholeLag } from '../dist/compare/comparison-report.js'
 
 const FILE = { ...jobs([]), topology: { standbys: 2 } }
 const BOTH = { n1: '2s', n2: '50ms' }
@@ -17,13 +17,4 @@ test.each([
   ],
 ])('the lag of %j is %s', (keys, text) => {
   expect(describeWholeLag(load({ ...FILE, ...keys }))).toBe(text)
-})
-
-test.each([
-  ['a.yaml', [120, 120], 'Each row has 120 jobs like those in a.yaml.'],
-  ['a.yaml', [130, 120], 'Each row has at least 120 jobs like those in a.yaml.'],
-  ['job', [130, 120], 'At least 120 jobs log in'],
-])('for %s, rows of %j jobs begin with "%s"', (workload, sizes, text) => {
-  const results = sizes.map((size) => ({ totals: { jobs: size } }))
-  expect(summarizeJobs({ workload, scenario: load(FILE), runtime: 'simulation', results })).toContain(text)
 })

@@ -217,11 +217,7 @@ export function describeShortSample({ scenario, runs }: ComparisonReport): strin
 export function summarizeJobs({ workload, scenario, runtime, results }: ComparisonReport): string {
   const dialect = dialectOf(scenario.server)
   const sizes = results.map(({ totals }) => totals.jobs)
-  const jobs = count(Math.min(...sizes), runtime === 'live' ? 'live job' : 'job')
-  const differ = new Set(sizes).size > 1
-  const sample = Object.hasOwn(WORKLOADS, workload)
-    ? jobText(workload, differ ? `At least ${jobs}` : jobs)
-    : `Each row has ${differ ? 'at least ' : ''}${jobs} like those in ${workload}.`
+  const jobs = `${new Set(sizes).size > 1 ? 'At least ' : ''}${count(Math.min(...sizes), runtime === 'live' ? 'live job' : 'job')}`
   const facts = [
     `Lag ${describeWholeLag(scenario)}`,
     count(
@@ -231,7 +227,7 @@ export function summarizeJobs({ workload, scenario, runtime, results }: Comparis
     ...(findVersion(scenario) === null && dialect.name === 'vault' ? [] : [nameServers(scenario)]),
     describeClients(scenario.clients, dialect),
   ]
-  return `${sample} ${facts.join(', ')}.`
+  return `${jobText(workload, jobs)} ${facts.join(', ')}.`
 }
 
 /**
