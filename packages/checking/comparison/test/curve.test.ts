@@ -72,7 +72,7 @@ describe('the search along a curve', () => {
       fc.property(fc.nat(300), fc.integer({ min: 2000, max: 60_000 }), fc.nat(60_000), (from, to, limit) => {
         const [whole, brief] = [false, true].map((skips) => run(range(from, to), (x) => (x > limit ? 0.4 : 0), skips))
         expect(breakPoints(brief)).toEqual(breakPoints(whole))
-        // A search that skips flat parts tries a few lags that the whole search lacks, so it can have more points.
+        // The brief search skips ranges where the share of failed jobs is constant, but tries a few other lags instead.
         expect(brief.length).toBeLessThanOrEqual(whole.length + 3)
       }),
       { examples: [[0, 24_001, 15_000]] },

@@ -50,7 +50,7 @@ export async function checkInterleaving(existing, steps) {
       if (read(file) === before[index]) continue
       expect(writtenByRuns).toContain(file)
       if (file === TOKEN_FILE) expect(before[index] ?? '').not.toMatch(/^user/)
-      // The reset between two trials removes a token of a temporary cluster without a copy.
+      // Between two trials of `grade`, a token of the test cluster is removed without a backup, as it is useless.
       const isWorthless = isBetweenTrials && file === TOKEN_FILE && /^(?:first|second)/.test(before[index])
       if (before[index] !== null && !isWorthless) replacedTexts.push(before[index])
     }

@@ -152,7 +152,7 @@ function rowOf(step: Folded<StepResult>, { withClient, isNarrow }: RowOptions, s
   }
 }
 
-/** Returns the lines below a step that name a followed redirect, and effects of lag such as a stale read. */
+/** Returns the notes to print below a step, such as "followed a 307 to n0" or "stale read". */
 function listMarks({ reply }: StepResult): readonly string[] {
   if (reply === null) return []
   const earlier = reply.staleReads - Number(reply.marks.includes('stale-read'))
